@@ -53,9 +53,27 @@ def test_correct_programs():
     check([path.name for path in (FOLDER / "tree").rglob("*")] == ["real", "file"], "a copy has changed the real disk")
 
 
+def test_same_as_a_real_jvm():
+    cases = [case for name in ["SameSockets", "SameFiles", "SameJvm"] for case in cases_of(name)]
+    scenario({"2 as Same": "Cases " + " ".join(cases)}, seconds=5)
+    call(0, "run", "app.scn", "--history=same.db")
+    shown = call(0, "show", "same.db", "--rows=5000")
+    real = re.findall(" at (.*>)", jdk("java", "-cp", f"classes:{JAR}", "Cases", *cases))
+    for copy in ["Same-1", "Same-2"]:
+        simulated = re.findall(copy + " at (.*>)", shown)
+        differences = [pair for pair in zip(real, simulated) if pair[0] != pair[1]]
+        check(not differences, f"real and simulated: {differences}")
+        check(len(real) == len(simulated) > 300, f"{len(real)} real answers, and {len(simulated)} of {copy}")
+
+
+def test_direct_buffers_are_freed():
+    scenario({"Buffers": "DirectBuffers"}, seconds=2)
+    call(0, "sweep", "app.scn", "--seeds=1..10", "-j1")
+
+
 def test_refusals():
-    for kind, what in {"socket": "a connection to localhost:9", "udp": "this kind of socket", "process": "other processes", "link": "this change to a file",
-                       "device": "the device /dev/urandom", "asynchronous": "this way to write made",
+    for kind, what in {"socket": "a connection to localhost:9", "udp": "UDP to server-1:9", "process": "other processes", "link": "this change to a file",
+                       "device": "the device /dev/urandom", "asynchronous": "this way to write made", "collector": "the garbage collector",
                        "blocks": r"this wait in java.lang.StringBuffer.append\(\)"}.items():
         refuses(r"Refused.java:\d+: zksim does not simulate " + what, "-cp", "classes", "Refused", kind)
     check(not os.path.lexists(FOLDER / "made"), "a copy has reached the real disk")

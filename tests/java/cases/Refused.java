@@ -1,6 +1,9 @@
-import java.net.DatagramSocket;
+import java.lang.ref.ReferenceQueue;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
+import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -20,7 +23,8 @@ final class Refused {
     private static Object attempt(String kind) throws Exception {
         return switch (kind) {
             case "socket" -> new Socket("localhost", 9);
-            case "udp" -> new DatagramSocket(null);
+            case "udp" -> DatagramChannel.open().send(ByteBuffer.allocate(1), new InetSocketAddress("server-1", 9));
+            case "collector" -> awaitCollector();
             case "process" -> new ProcessBuilder("touch", "made").start();
             case "device" -> Files.newInputStream(Path.of("/dev/urandom")).read();
             case "link" -> Files.createSymbolicLink(Path.of("made"), Path.of("classes"));
@@ -28,6 +32,11 @@ final class Refused {
                 AsynchronousFileChannel.open(Path.of("made"), StandardOpenOption.WRITE, StandardOpenOption.CREATE);
             default -> blockInsideTheJdk();
         };
+    }
+
+    private static Object awaitCollector() throws InterruptedException {
+        System.gc();
+        return new ReferenceQueue<>().remove();
     }
 
     /** StringBuffer keeps its real monitor while it calls toString(). */

@@ -21,7 +21,14 @@ public final class Chance {
         return source().nextLong();
     }
 
-    @Replaces(value = "java.security.SecureRandom.nextBytes", ignoresRest = true)
+    /** A SHA1PRNG that the program has seeded is a function of that seed. Some programs derive keys with it. */
+    public static boolean needsEntropy(SecureRandom random) {
+        Object engine = fieldOf(random, SecureRandom.class, "secureRandomSpi");
+        return !(engine instanceof sun.security.provider.SecureRandom)
+            || fieldOf(engine, engine.getClass(), "state") == null;
+    }
+
+    @Replaces(value = "java.security.SecureRandom.nextBytes", when = "needsEntropy", ignoresRest = true)
     public static void fill(SecureRandom random, byte[] bytes) {
         source().nextBytes(bytes);
     }
@@ -67,5 +74,9 @@ public final class Chance {
 
     private static long offsetOf(String field) {
         return Task.UNSAFE.objectFieldOffset(Thread.class, field);
+    }
+
+    private static Object fieldOf(Object object, Class<?> type, String name) {
+        return Task.UNSAFE.getReference(object, Task.UNSAFE.objectFieldOffset(type, name));
     }
 }

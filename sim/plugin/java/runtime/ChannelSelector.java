@@ -1,18 +1,17 @@
 package zksim.runtime;
 
-import java.io.IOException;
-import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.CancelledKeyException;
-import java.nio.channels.Channel;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedSelectorException;
+import java.nio.channels.IllegalSelectorException;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.spi.AbstractSelectableChannel;
 import java.nio.channels.spi.AbstractSelectionKey;
 import java.nio.channels.spi.AbstractSelector;
+import java.util.AbstractSet;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -20,27 +19,9 @@ import java.util.Set;
 final class ChannelSelector extends AbstractSelector {
     private final Set<SelectionKey> keys = new LinkedHashSet<>();
     private final Set<SelectionKey> selected = new LinkedHashSet<>();
+    private final Set<SelectionKey> shownSelected = new Selected();
     private final Waiters waiters = new Waiters();
     private boolean isWoken;
-
-    /** What both kinds of channels share. */
-    interface Selectable extends Channel {
-        Endpoint endpoint();
-
-        /** The wait of a channel that blocks. As in the JDK, an interrupt closes the channel. */
-        default void awaitChange() throws IOException {
-            if (isOpen() && !Scheduler.current.isInterrupted) {
-                endpoint().waiters.await(Task.NEVER);
-            }
-            if (Scheduler.current.isInterrupted) {
-                close();
-                throw new ClosedByInterruptException();
-            }
-            if (!isOpen()) {
-                throw new AsynchronousCloseException();
-            }
-        }
-    }
 
     ChannelSelector() {
         super(Network.PROVIDER);
@@ -48,6 +29,10 @@ final class ChannelSelector extends AbstractSelector {
 
     @Override
     protected SelectionKey register(AbstractSelectableChannel channel, int operations, Object attachment) {
+        requireOpen();
+        if (!(channel instanceof Selectable)) {
+            throw new IllegalSelectorException();
+        }
         Key key = new Key(channel);
         key.interestOps(operations).attach(attachment);
         key.endpoint().waiters.followers.add(waiters);
@@ -62,6 +47,9 @@ final class ChannelSelector extends AbstractSelector {
 
     @Override
     public int select(long millis) {
+        if (millis < 0) {
+            throw new IllegalArgumentException("Negative timeout");
+        }
         return selectUntil(Clocks.timeout(millis));
     }
 
@@ -79,12 +67,14 @@ final class ChannelSelector extends AbstractSelector {
 
     @Override
     public Set<SelectionKey> keys() {
+        requireOpen();
         return Collections.unmodifiableSet(keys);
     }
 
     @Override
     public Set<SelectionKey> selectedKeys() {
-        return selected;
+        requireOpen();
+        return shownSelected;
     }
 
     @Override
@@ -94,29 +84,35 @@ final class ChannelSelector extends AbstractSelector {
         wakeup();
     }
 
-    private int selectUntil(long due) {
+    private void requireOpen() {
         if (!isOpen()) {
             throw new ClosedSelectorException();
         }
+    }
+
+    private int selectUntil(long due) {
+        requireOpen();
         Scheduler.poll();
         int count = selectReady();
-        while (count == 0 && !isWoken && !Scheduler.current.isInterrupted && Copy.active.now() < due) {
+        while (count < 0 && !isWoken && !Scheduler.current.isInterrupted && Copy.active.now() < due) {
             waiters.await(due);
             count = selectReady();
         }
         isWoken = false;
-        return count;
+        return Math.max(count, 0);
     }
 
+    /** Returns how many keys have changed, or -1 if no channel is ready. */
     private int selectReady() {
         dropCancelled();
-        int count = 0;
+        int count = -1;
         for (SelectionKey each : keys) {
             Key key = (Key) each;
             int ready = key.endpoint().readiness() & key.interest;
             if (ready != 0) {
-                key.ready = selected.add(key) ? ready : key.ready | ready;
-                count++;
+                int known = selected.add(key) ? 0 : key.ready;
+                key.ready = known | ready;
+                count = Math.max(count, 0) + (key.ready == known ? 0 : 1);
             }
         }
         return count;
@@ -133,6 +129,19 @@ final class ChannelSelector extends AbstractSelector {
             deregister((Key) key);
         }
         cancelledKeys().clear();
+    }
+
+    /** A program may remove selected keys, but not add any. */
+    private final class Selected extends AbstractSet<SelectionKey> {
+        @Override
+        public Iterator<SelectionKey> iterator() {
+            return selected.iterator();
+        }
+
+        @Override
+        public int size() {
+            return selected.size();
+        }
     }
 
     private final class Key extends AbstractSelectionKey {
@@ -167,6 +176,9 @@ final class ChannelSelector extends AbstractSelector {
         @Override
         public SelectionKey interestOps(int operations) {
             requireValid();
+            if ((operations & ~channel.validOps()) != 0) {
+                throw new IllegalArgumentException();
+            }
             interest = operations;
             return this;
         }

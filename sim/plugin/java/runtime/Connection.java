@@ -1,27 +1,44 @@
 package zksim.runtime;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
+import java.net.SocketOption;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.Set;
 
-/** A copy's end of a TCP connection. A write never waits. */
+/** A copy's end of a TCP connection. A write waits only for a reader in the same copy. */
 public final class Connection extends Endpoint {
+    /** About what Linux buffers on its loopback interface. */
+    private static final int UNREAD_BYTES_MAX = 4 << 20;
+    private static final Set<SocketOption<?>> OPTIONS = Set.of(StandardSocketOptions.SO_SNDBUF,
+        StandardSocketOptions.SO_RCVBUF, StandardSocketOptions.SO_KEEPALIVE, StandardSocketOptions.SO_REUSEADDR,
+        StandardSocketOptions.SO_LINGER, StandardSocketOptions.TCP_NODELAY, StandardSocketOptions.IP_TOS);
+
     /** Null until it dials. */
     InetSocketAddress remote;
+    boolean isInputShut;
+    boolean isOutputShut;
 
     private final Queue<ByteBuffer> received = new ArrayDeque<>();
+    private int unreadBytes;
     private Peer peer;
+    /** The other end, if this copy has it. There is no peer then. */
+    private Connection partner;
+    private boolean isReset;
     private boolean isAccepted;
     private boolean isConnected;
     /** The peer has closed or refused it. */
     private boolean isOver;
 
-    /** The other end: zksim's network, or another connection of this copy. */
+    /** The other end in zksim's network. It learns of close(), but not of shutdownOutput(). */
     public interface Peer {
         void take(byte[] bytes);
 
@@ -53,6 +70,7 @@ public final class Connection extends Endpoint {
 
     public void receive(byte[] bytes) {
         received.add(ByteBuffer.wrap(bytes));
+        unreadBytes += bytes.length;
         waiters.wakeAll();
     }
 
@@ -63,46 +81,42 @@ public final class Connection extends Endpoint {
 
     // What this end does
 
-    void dial(InetSocketAddress address) {
+    void dial(InetSocketAddress address) throws BindException {
         Copy copy = Copy.active;
         copy.requireAlive();
         remote = address;
-        local = new InetSocketAddress(copy.setup.address(), copy.ports.nextFree());
         Listener listener = copy.ports.listenerAt(address);
+        InetAddress own = copy.setup.address();
+        if (local != null && !local.getAddress().isAnyLocalAddress()) {
+            own = local.getAddress();
+        } else if (listener != null && address.getAddress().isLoopbackAddress()) {
+            own = address.getAddress();
+        }
+        local = new InetSocketAddress(own, local == null ? copy.ports.nextFree() : local.getPort());
         if (listener == null) {
             copy.dial(this, address);
             return;
         }
-        Connection other = new Connection();
-        other.remote = local;
-        other.local = remote;
-        other.isConnected = true;
-        join(other);
-        other.join(this);
-        listener.arrive(other);
+        listener.arrive(newPartner());
     }
 
-    private void join(Connection other) {
+    /** Makes the other end within this copy. */
+    Connection newPartner() {
+        partner = new Connection();
+        partner.partner = this;
+        partner.remote = local;
+        partner.local = remote;
+        partner.isConnected = true;
         accepted();
-        attach(new Peer() {
-            @Override
-            public void take(byte[] bytes) {
-                other.receive(bytes);
-            }
-
-            @Override
-            public void hangUp() {
-                other.ended();
-            }
-        });
+        return partner;
     }
 
     /** Returns false while the peer has not answered. */
     boolean finishConnect() throws ConnectException {
-        if (isOver && !isAccepted) {
+        if (isOver && !isAccepted && !isConnected) {
             throw new ConnectException("Connection refused");
         }
-        isConnected = isAccepted;
+        isConnected |= isAccepted;
         return isConnected;
     }
 
@@ -111,13 +125,19 @@ public final class Connection extends Endpoint {
     }
 
     int available() {
-        return received.isEmpty() ? 0 : received.element().remaining();
+        return isInputShut ? 0 : unreadBytes;
     }
 
     /** Returns -1 at the end of the stream. */
-    int read(ByteBuffer into) {
-        if (received.isEmpty()) {
-            return isOver ? -1 : 0;
+    int read(ByteBuffer into) throws SocketException {
+        if (isInputShut) {
+            return -1;
+        }
+        if (received.isEmpty() && into.hasRemaining()) {
+            if (isReset) {
+                throw new SocketException("Connection reset");
+            }
+            return hasInputEnded() ? -1 : 0;
         }
         int first = into.position();
         while (into.hasRemaining() && !received.isEmpty()) {
@@ -128,19 +148,57 @@ public final class Connection extends Endpoint {
                 received.remove();
             }
         }
+        if (unreadBytes == UNREAD_BYTES_MAX && partner != null) {
+            partner.waiters.wakeAll();
+        }
+        unreadBytes -= into.position() - first;
         return into.position() - first;
     }
 
+    private boolean hasInputEnded() {
+        return isOver || isInputShut || partner != null && partner.isOutputShut;
+    }
+
+    /** Takes what there is room for. As in TCP, a writer learns that its partner has closed only by writing once. */
     int write(ByteBuffer from) throws IOException {
-        if (isOver) {
+        if (isOver || isOutputShut) {
             throw new SocketException("Broken pipe");
         }
-        byte[] bytes = new byte[from.remaining()];
+        byte[] bytes = new byte[Math.min(from.remaining(), room())];
         from.get(bytes);
-        if (bytes.length > 0) {
+        if (bytes.length == 0) {
+            return 0;
+        }
+        if (partner == null) {
             peer.take(bytes);
+        } else if (partner.isClosed) {
+            ended();
+        } else {
+            partner.receive(bytes);
         }
         return bytes.length;
+    }
+
+    private int room() {
+        return partner == null || isOver || isOutputShut ? Integer.MAX_VALUE : UNREAD_BYTES_MAX - partner.unreadBytes;
+    }
+
+    void shutdownInput() {
+        isInputShut = true;
+        waiters.wakeAll();
+    }
+
+    void shutdownOutput() {
+        isOutputShut = true;
+        if (partner != null) {
+            waiters.wakeAll();
+            partner.waiters.wakeAll();
+        }
+    }
+
+    @Override
+    Set<SocketOption<?>> supportedOptions() {
+        return OPTIONS;
     }
 
     @Override
@@ -148,13 +206,21 @@ public final class Connection extends Endpoint {
         if (!isConnected) {
             return isAccepted || isOver ? SelectionKey.OP_CONNECT : 0;
         }
-        return SelectionKey.OP_WRITE | (isOver || !received.isEmpty() ? SelectionKey.OP_READ : 0);
+        return (room() > 0 ? SelectionKey.OP_WRITE : 0)
+            | (hasInputEnded() || unreadBytes > 0 ? SelectionKey.OP_READ : 0);
     }
 
     @Override
     void close() {
         if (peer != null && !isOver && !isClosed) {
             peer.hangUp();
+        }
+        if (partner != null && !isClosed) {
+            if (unreadBytes > 0 || option(StandardSocketOptions.SO_LINGER) == 0) {
+                partner.isReset = !isOutputShut;
+                partner.ended();
+            }
+            shutdownOutput();
         }
         super.close();
     }

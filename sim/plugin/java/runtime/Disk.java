@@ -3,6 +3,7 @@ package zksim.runtime;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -22,7 +23,9 @@ import java.util.concurrent.Callable;
 
 /** A copy's view of the files. It reads the real ones, and its changes stay in memory. */
 final class Disk {
+    static final int NAME_BYTES_MAX = 255;
     private static final String DEVICES = "/dev/";
+    private static final int PATH_BYTES_MAX = 4095;
 
     /** Null if nothing outlives the copy. */
     Storage storage;
@@ -34,7 +37,7 @@ final class Disk {
     }
 
     boolean hasChanged(String path) {
-        return !changes.isEmpty() && changes.containsKey(absolute(path));
+        return !changes.isEmpty() && path.indexOf(0) < 0 && changes.containsKey(absolute(path));
     }
 
     /** Whether the JDK must not open it for reading. */
@@ -78,7 +81,7 @@ final class Disk {
         if (exists(path)) {
             throw new FileAlreadyExistsException(path);
         }
-        requireParent(path);
+        requirePlace(path);
         Inode inode = new Inode(isFolder);
         changes.put(absolute(path), inode);
         if (storage != null && !isFolder) {
@@ -90,7 +93,7 @@ final class Disk {
 
     void delete(String path) throws IOException {
         if (!exists(path)) {
-            throw new NoSuchFileException(path);
+            throw absence(path);
         }
         if (isFolder(path) && !list(path).isEmpty()) {
             throw new DirectoryNotEmptyException(path);
@@ -128,7 +131,7 @@ final class Disk {
         if (absolute(to).equals(absolute(from))) {
             return;
         }
-        requireParent(to);
+        requirePlace(to);
         if (absolute(to).startsWith(absolute(from) + "/") || exists(to) && isFolder(to) != inode.isDirectory()) {
             throw new FileSystemException(from, to, "Invalid argument");
         }
@@ -153,6 +156,17 @@ final class Disk {
         }
         boolean appends = options.contains(StandardOpenOption.APPEND);
         boolean writes = appends || options.contains(StandardOpenOption.WRITE);
+        boolean reads = !writes || options.contains(StandardOpenOption.READ);
+        if (appends && (reads || options.contains(StandardOpenOption.TRUNCATE_EXISTING))) {
+            throw new IllegalArgumentException("APPEND is not allowed with READ or TRUNCATE_EXISTING");
+        }
+        if (path.equals(DEVICES + "null")) {
+            return new OpenFile(new Inode(false), reads, writes, appends);
+        }
+        return new OpenFile(prepare(path, options, writes), reads, writes, appends);
+    }
+
+    private Inode prepare(String path, Set<? extends OpenOption> options, boolean writes) throws IOException {
         boolean creates = options.contains(StandardOpenOption.CREATE_NEW)
             || options.contains(StandardOpenOption.CREATE) && !exists(path);
         Inode inode = writes && creates ? create(path, false) : load(path);
@@ -165,19 +179,21 @@ final class Disk {
         if (options.contains(StandardOpenOption.DELETE_ON_CLOSE)) {
             delete(path);
         }
-        return new OpenFile(inode, writes, appends);
+        return inode;
     }
 
     /** Brings a real file or folder into memory, so that it can change. */
     Inode load(String path) throws IOException {
         if (!exists(path)) {
-            throw new NoSuchFileException(path);
+            throw absence(path);
         }
         if (!hasChanged(path)) {
             Inode inode = new Inode(isFolder(path));
             if (new File(path).isFile()) {
                 inode.write(ByteBuffer.wrap(really(() -> Files.readAllBytes(Path.of(path)))), 0);
             }
+            inode.touch(new File(path).lastModified());
+            inode.setPermissions(really(() -> Files.getPosixFilePermissions(Path.of(path))));
             changes.put(absolute(path), inode);
         }
         return changed(path);
@@ -187,10 +203,25 @@ final class Disk {
         return Path.of(path).toAbsolutePath().normalize().toString();
     }
 
-    private void requireParent(String path) throws NoSuchFileException {
-        if (!isFolder(new File(absolute(path)).getParent())) {
-            throw new NoSuchFileException(path);
+    private void requirePlace(String path) throws IOException {
+        File file = new File(absolute(path));
+        if (!isFolder(file.getParent())) {
+            throw absence(path);
         }
+        if (file.getName().getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX
+            || path.getBytes(StandardCharsets.UTF_8).length > PATH_BYTES_MAX) {
+            throw new FileSystemException(path, null, "File name too long");
+        }
+    }
+
+    /** Says why nothing has this path. */
+    FileSystemException absence(String path) {
+        for (File above = new File(path).getParentFile(); above != null; above = above.getParentFile()) {
+            if (above.isFile()) {
+                return new FileSystemException(path, null, "Not a directory");
+            }
+        }
+        return new NoSuchFileException(path);
     }
 
     private static <T> T really(Callable<T> read) throws IOException {

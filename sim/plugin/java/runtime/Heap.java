@@ -5,6 +5,7 @@ import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,10 +24,19 @@ import zksim.runtime.Hook.Replaces;
  */
 public final class Heap {
     private static final long MEMORY_BYTES = 1L << 30;
+    private static final long DIRECT_BYTES_PER_COLLECTION = 64L << 20;
+    private static final int FUTILE_WAITS_MAX = 100;
+
+    /** Since the last collection that direct buffers have caused, in all copies. */
+    private static long directBytes;
 
     /** No weak reference is cleared while the copy lives. */
     private final List<Object> referents = new ArrayList<>();
     private final Map<Class<?>, List<Identity>> identities = new HashMap<>();
+    private final Waiters queueReaders = new Waiters();
+    /** The latest caller of System.gc(), until it waits for a reference. */
+    private Task collector;
+    private int futileWaits;
 
     private record Identity(Object object, int hash) { }
 
@@ -79,11 +89,26 @@ public final class Heap {
         return known.get(known.size() - 1).hash;
     }
 
+    /** Direct buffers hardly fill the heap, so without this those of many seeds would wait for a collection. */
+    @Follows("java.nio.Bits.reserveMemory")
+    public static void noteDirectBuffer(long size, long capacity) {
+        directBytes += size;
+        if (directBytes >= DIRECT_BYTES_PER_COLLECTION) {
+            directBytes = 0;
+            System.gc();
+        }
+    }
+
+    /** A program cannot see when the memory of a direct buffer is freed, so that may happen at any time. */
     @Follows("java.lang.ref.Reference.<init>")
     public static void keep(Reference<?> reference, Object referent, ReferenceQueue<?> queue) {
-        if (Scheduler.isOn()) {
+        if (Scheduler.isOn() && !(referent instanceof ByteBuffer && isCleaner(reference))) {
             Copy.active.heap.referents.add(referent);
         }
+    }
+
+    private static boolean isCleaner(Reference<?> reference) {
+        return reference.getClass().getClassLoader() == null && reference.getClass().getName().contains("Cleaner");
     }
 
     @Replaces("java.lang.ref.ReferenceQueue.remove")
@@ -93,8 +118,40 @@ public final class Heap {
 
     @Replaces("java.lang.ref.ReferenceQueue.remove")
     public static Reference<?> awaitCleared(ReferenceQueue<?> queue, long millis) throws InterruptedException {
-        Threads.sleep(millis == 0 ? Task.NEVER : millis);
-        return queue.poll();
+        if (millis < 0) {
+            throw new IllegalArgumentException("Negative timeout value");
+        }
+        long due = Clocks.timeout(millis);
+        Reference<?> reference = queue.poll();
+        while (reference == null && Copy.active.now() < due) {
+            Scheduler.current.throwIfInterrupted();
+            Copy.active.heap.refuseWaitForCollector(due);
+            Copy.active.heap.queueReaders.await(due);
+            reference = queue.poll();
+        }
+        return reference;
+    }
+
+    /** A thread that asks for a collection and insists on its result would hang. */
+    private void refuseWaitForCollector(long due) {
+        if (collector == Scheduler.current) {
+            collector = null;
+            if (due == Task.NEVER || ++futileWaits == FUTILE_WAITS_MAX) {
+                throw Copy.active.refuse("the garbage collector", "do not wait until it clears a reference");
+            }
+        }
+    }
+
+    @Redirects(value = "java.lang.System.gc", inJdk = false)
+    public static void collect() {
+        Copy.active.heap.collector = Scheduler.current;
+    }
+
+    @Follows("java.lang.ref.ReferenceQueue.enqueue")
+    public static void noteEnqueued(ReferenceQueue<?> queue, Reference<?> reference) {
+        if (Scheduler.isOn()) {
+            Copy.active.heap.queueReaders.wakeAll();
+        }
     }
 
     /** The action would otherwise run after the copy's end, in a thread of the JVM. */

@@ -2,15 +2,20 @@ package zksim.runtime;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Set;
 
 /** A file or a folder in memory. Zeros at a file's end take no room, because logs are padded with megabytes of them. */
-final class Inode implements BasicFileAttributes {
+final class Inode {
     private static final int BYTES_MAX = 256 << 20;
 
-    boolean isLocked;
+    final FileLocks locks = new FileLocks();
+    /** They are only kept. A copy may read and write all of its view, as root may. */
+    final Set<PosixFilePermission> permissions;
     /** Where the copy's storage has it, or null. */
     String storedAt;
 
@@ -25,6 +30,7 @@ final class Inode implements BasicFileAttributes {
 
     Inode(boolean isFolder) {
         this.isFolder = isFolder;
+        permissions = PosixFilePermissions.fromString(isFolder ? "rwxr-xr-x" : "rw-r--r--");
     }
 
     /** Returns -1 at the end of the file. */
@@ -111,48 +117,22 @@ final class Inode implements BasicFileAttributes {
         modified = millis;
     }
 
-    @Override
-    public FileTime lastModifiedTime() {
-        return FileTime.fromMillis(modified);
+    void setPermissions(Set<?> wanted) {
+        permissions.clear();
+        for (Object permission : wanted) {
+            permissions.add((PosixFilePermission) permission);
+        }
     }
 
-    @Override
-    public FileTime lastAccessTime() {
-        return lastModifiedTime();
-    }
-
-    @Override
-    public FileTime creationTime() {
-        return lastModifiedTime();
-    }
-
-    @Override
-    public boolean isRegularFile() {
-        return !isFolder;
-    }
-
-    @Override
-    public boolean isDirectory() {
+    boolean isDirectory() {
         return isFolder;
     }
 
-    @Override
-    public boolean isSymbolicLink() {
-        return false;
-    }
-
-    @Override
-    public boolean isOther() {
-        return false;
-    }
-
-    @Override
-    public long size() {
+    long size() {
         return size;
     }
 
-    @Override
-    public Object fileKey() {
-        return this;
+    Attributes attributes() {
+        return new Attributes(this, isFolder, size, FileTime.fromMillis(modified), EnumSet.copyOf(permissions));
     }
 }

@@ -1,25 +1,38 @@
 package zksim.runtime;
 
 import java.net.BindException;
-import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.SocketOption;
+import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.Set;
 
 /** A listening socket. */
 final class Listener extends Endpoint {
+    private static final Set<SocketOption<?>> OPTIONS =
+        Set.of(StandardSocketOptions.SO_RCVBUF, StandardSocketOptions.SO_REUSEADDR, StandardSocketOptions.IP_TOS);
+
     private final Queue<Connection> backlog = new ArrayDeque<>();
 
-    /** Null, or the port 0, stands for any free port. */
-    void bind(InetSocketAddress address) throws BindException {
-        InetSocketAddress wanted = address == null ? new InetSocketAddress(0) : address;
-        int port = wanted.getPort() == 0 ? Copy.active.ports.nextFree() : wanted.getPort();
-        Copy.active.ports.listen(port, this);
-        local = new InetSocketAddress(wanted.getAddress(), port);
-        Copy.active.notePort(port, true);
+    Listener() {
+        options.put(StandardSocketOptions.SO_REUSEADDR, true);
+    }
+
+    @Override
+    Set<SocketOption<?>> supportedOptions() {
+        return OPTIONS;
+    }
+
+    @Override
+    void bind(SocketAddress address) throws BindException {
+        super.bind(address);
+        Copy.active.notePort(local.getPort(), true);
     }
 
     void arrive(Connection connection) {
+        connection.options.putAll(options);
         backlog.add(connection);
         waiters.wakeAll();
     }

@@ -1,20 +1,18 @@
 package zksim.runtime;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketOption;
+import java.nio.channels.NotYetBoundException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Set;
 
 /** A listening socket as java.nio sees it. */
-final class ListeningChannel extends ServerSocketChannel implements ChannelSelector.Selectable {
+public final class ListeningChannel extends ServerSocketChannel implements Selectable {
     private final Listener listener = new Listener();
-    private final ServerSocket socket = new Adaptor();
+    private ServerSocket socket;
 
     ListeningChannel() {
         super(Network.PROVIDER);
@@ -27,42 +25,56 @@ final class ListeningChannel extends ServerSocketChannel implements ChannelSelec
 
     @Override
     public ServerSocketChannel bind(SocketAddress address, int backlog) throws IOException {
-        listener.bind((InetSocketAddress) address);
+        requireOpen();
+        listener.bind(address);
         return this;
     }
 
     @Override
     public SocketChannel accept() throws IOException {
+        return accept(Task.NEVER);
+    }
+
+    private SocketChannel accept(long due) throws IOException {
+        requireOpen();
+        if (!isBound()) {
+            throw new NotYetBoundException();
+        }
+        closeIfInterrupted();
         while (listener.readiness() == 0 && isBlocking()) {
-            awaitChange();
+            awaitChange(due, "Accept");
         }
         Connection connection = listener.accept();
         return connection == null ? null : new StreamChannel(connection);
     }
 
     @Override
-    public <T> ServerSocketChannel setOption(SocketOption<T> name, T value) {
-        listener.options.put(name, value);
+    public <T> ServerSocketChannel setOption(SocketOption<T> name, T value) throws IOException {
+        requireOpen();
+        listener.setOption(name, value);
         return this;
     }
 
     @Override
-    public <T> T getOption(SocketOption<T> name) {
+    public <T> T getOption(SocketOption<T> name) throws IOException {
+        requireOpen();
         return listener.option(name);
     }
 
     @Override
     public Set<SocketOption<?>> supportedOptions() {
-        return Endpoint.OPTIONS;
+        return listener.supportedOptions();
     }
 
     @Override
-    public SocketAddress getLocalAddress() {
+    public SocketAddress getLocalAddress() throws IOException {
+        requireOpen();
         return listener.local;
     }
 
     @Override
     public ServerSocket socket() {
+        socket = socket == null ? (ServerSocket) newAdaptor("sun.nio.ch.ServerSocketAdaptor") : socket;
         return socket;
     }
 
@@ -74,55 +86,18 @@ final class ListeningChannel extends ServerSocketChannel implements ChannelSelec
     @Override
     protected void implConfigureBlocking(boolean blocks) { }
 
-    /** ServerSocket keeps a state of its own, which the channel's has to replace. */
-    private final class Adaptor extends ServerSocket {
-        Adaptor() {
-            super(new PlainSocket(listener));
-        }
+    // What the JDK's ServerSocketAdaptor calls
 
-        @Override
-        public ServerSocketChannel getChannel() {
-            return ListeningChannel.this;
-        }
+    public SocketChannel blockingAccept(long nanos) throws IOException {
+        requireBlocking();
+        return accept(Clocks.timeout(Clocks.roundUp(0, nanos)));
+    }
 
-        @Override
-        public void bind(SocketAddress address, int backlog) throws IOException {
-            ListeningChannel.this.bind(address, backlog);
-        }
+    public boolean isBound() {
+        return listener.local != null;
+    }
 
-        @Override
-        public Socket accept() throws IOException {
-            return ListeningChannel.this.accept().socket();
-        }
-
-        @Override
-        public boolean isBound() {
-            return listener.local != null;
-        }
-
-        @Override
-        public InetAddress getInetAddress() {
-            return isBound() ? listener.local.getAddress() : null;
-        }
-
-        @Override
-        public int getLocalPort() {
-            return isBound() ? listener.local.getPort() : -1;
-        }
-
-        @Override
-        public SocketAddress getLocalSocketAddress() {
-            return listener.local;
-        }
-
-        @Override
-        public boolean isClosed() {
-            return !isOpen();
-        }
-
-        @Override
-        public void close() throws IOException {
-            ListeningChannel.this.close();
-        }
+    public SocketAddress localAddress() {
+        return listener.local;
     }
 }

@@ -1,5 +1,6 @@
 package zksim.runtime;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
@@ -34,6 +35,8 @@ public final class Locals {
         "java.util.concurrent.ThreadLocalRandom.seeder",
         "java.util.logging.LogManager.manager",
         "java.util.logging.Logger.global",
+        "sun.net.www.protocol.jar.JarFileFactory.fileCache",
+        "sun.net.www.protocol.jar.JarFileFactory.urlCache",
     })
     public static Object filter(Object shared, String field) {
         if (!Scheduler.isOn()) {
@@ -70,6 +73,7 @@ public final class Locals {
             case "common" -> new ForkJoinPool(COMMON_POOL_THREADS);
             case "manager" -> Reflection.construct("java.util.logging.LogManager");
             case "global" -> Reflection.construct("java.util.logging.Logger", "global");
+            case "fileCache", "urlCache" -> new HashMap<>();
             default -> shared;
         };
     }

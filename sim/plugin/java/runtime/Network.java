@@ -1,5 +1,6 @@
 package zksim.runtime;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.ProtocolFamily;
@@ -33,13 +34,21 @@ public final class Network extends SelectorProvider {
         return new PlainSocket(listens ? new Listener() : new Connection());
     }
 
-    /** The JDK reads an address in digits without asking anybody. */
+    @Replaces("sun.nio.ch.SelectorProviderImpl.openUninterruptibleDatagramChannel")
+    public static DatagramChannel newChannelOfSocket(Object provider) {
+        return new UdpChannel(false);
+    }
+
+    /** The JDK reads an address in digits without asking anybody. No name at all stands for localhost. */
     public static boolean isName(String host) {
-        return host != null && !host.isEmpty() && host.indexOf(':') < 0 && !IPAddressUtil.isIPv4LiteralAddress(host);
+        return host == null || host.isEmpty() || host.indexOf(':') < 0 && !IPAddressUtil.isIPv4LiteralAddress(host);
     }
 
     @Replaces(value = "java.net.InetAddress.getAllByName", when = "isName")
     public static InetAddress[] resolve(String host) throws UnknownHostException {
+        if (host == null || host.isEmpty()) {
+            return resolve("localhost");
+        }
         Copy copy = Copy.active;
         if (host.equals(copy.setup.host())) {
             return new InetAddress[] {localHost()};
@@ -111,17 +120,18 @@ public final class Network extends SelectorProvider {
 
     @Override
     public DatagramChannel openDatagramChannel() {
-        throw Refusals.refuse("UDP");
+        return new UdpChannel(true);
     }
 
     @Override
     public DatagramChannel openDatagramChannel(ProtocolFamily family) {
+        requireInternet(family);
         return openDatagramChannel();
     }
 
     @Override
-    public Pipe openPipe() {
-        throw Refusals.refuse("java.nio.channels.Pipe");
+    public Pipe openPipe() throws IOException {
+        return new ChannelPipe();
     }
 
     private static void requireInternet(ProtocolFamily family) {

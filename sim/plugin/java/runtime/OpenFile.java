@@ -3,28 +3,33 @@ package zksim.runtime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
+import java.nio.channels.Channel;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.FileLockInterruptionException;
+import java.nio.channels.NonReadableChannelException;
 import java.nio.channels.NonWritableChannelException;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.Objects;
 
 /** An open file in memory. It is also the channel of the stream that has opened it. */
 final class OpenFile extends FileChannel {
     private static final int TRANSFER_BYTES = 65_536;
+    private static final int RELEASE_WITH_TRANSFER_PAST_END = 21;
 
     final Inode inode;
+    final boolean reads;
+    final boolean writes;
     long offset;
 
-    private final boolean writes;
     private final boolean appends;
-    private boolean hasLock;
 
-    OpenFile(Inode inode, boolean writes, boolean appends) {
+    OpenFile(Inode inode, boolean reads, boolean writes, boolean appends) {
         this.inode = inode;
+        this.reads = reads;
         this.writes = writes;
         this.appends = appends;
         offset = appends ? inode.size() : 0;
@@ -32,6 +37,7 @@ final class OpenFile extends FileChannel {
 
     /** For streams, which an interrupt does not close. */
     int get(ByteBuffer into) throws IOException {
+        requireMode(reads);
         if (inode.isDirectory()) {
             throw new IOException("Is a directory");
         }
@@ -41,9 +47,7 @@ final class OpenFile extends FileChannel {
     }
 
     int put(ByteBuffer from) throws IOException {
-        if (!writes) {
-            throw new NonWritableChannelException();
-        }
+        requireMode(writes);
         offset = appends ? inode.size() : offset;
         int first = from.position();
         try {
@@ -55,19 +59,20 @@ final class OpenFile extends FileChannel {
 
     @Override
     public int read(ByteBuffer into) throws IOException {
-        return usable().get(into);
+        return readable().get(Buffers.writable(into));
     }
 
     @Override
     public int read(ByteBuffer into, long position) throws IOException {
-        return usable().inode.read(into, position);
+        requireNotNegative(position);
+        return readable().inode.read(Buffers.writable(into), position);
     }
 
     @Override
     public long read(ByteBuffer[] into, int first, int length) throws IOException {
-        long start = offset;
-        for (int i = first; i < first + length; i++) {
-            if (read(into[i]) < 0 && offset == start) {
+        long start = readable().offset;
+        for (ByteBuffer buffer : Buffers.range(into, first, length)) {
+            if (read(buffer) < 0 && offset == start) {
                 return -1;
             }
         }
@@ -76,31 +81,35 @@ final class OpenFile extends FileChannel {
 
     @Override
     public int write(ByteBuffer from) throws IOException {
-        return usable().put(from);
+        return writable().put(from);
     }
 
     @Override
     public int write(ByteBuffer from, long position) throws IOException {
-        return usable().inode.write(from, position);
+        requireNotNegative(position);
+        return writable().inode.write(from, appends ? inode.size() : position);
     }
 
     @Override
     public long write(ByteBuffer[] from, int first, int length) throws IOException {
+        writable();
         long count = 0;
-        for (int i = first; i < first + length; i++) {
-            count += write(from[i]);
+        for (ByteBuffer buffer : Buffers.range(from, first, length)) {
+            count += write(buffer);
         }
         return count;
     }
 
     @Override
     public long position() throws IOException {
-        return usable().offset;
+        return appends ? size() : usable().offset;
     }
 
     @Override
     public FileChannel position(long position) throws IOException {
-        usable().offset = position;
+        usable();
+        requireNotNegative(position);
+        offset = position;
         return this;
     }
 
@@ -111,7 +120,9 @@ final class OpenFile extends FileChannel {
 
     @Override
     public FileChannel truncate(long size) throws IOException {
-        inode.resize(Math.min(size, size()));
+        usable();
+        requireNotNegative(size);
+        writable().inode.resize(Math.min(size, size()));
         offset = Math.min(offset, size);
         return this;
     }
@@ -124,67 +135,107 @@ final class OpenFile extends FileChannel {
 
     @Override
     public long transferTo(long position, long count, WritableByteChannel target) throws IOException {
-        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(count, size()));
-        read(buffer, position);
-        return target.write(buffer.flip());
+        requireOpen(target);
+        readable();
+        requireNotNegative(Math.min(position, count));
+        long most = Math.min(Math.min(count, Integer.MAX_VALUE), Math.max(0, size() - position));
+        ByteBuffer buffer = ByteBuffer.allocate(TRANSFER_BYTES);
+        long done = 0;
+        do {
+            read(buffer.clear().limit((int) Math.min(TRANSFER_BYTES, most - done)), position + done);
+            done += target.write(buffer.flip());
+        } while (done < most && buffer.position() == TRANSFER_BYTES);
+        return done;
     }
 
     @Override
     public long transferFrom(ReadableByteChannel source, long position, long count) throws IOException {
+        requireOpen(source);
+        writable();
+        requireNotNegative(Math.min(position, count));
+        if (position > size() && Runtime.version().feature() < RELEASE_WITH_TRANSFER_PAST_END) {
+            return 0;
+        }
+        long most = source instanceof FileChannel file ? Math.min(count, file.size() - file.position()) : count;
         ByteBuffer buffer = ByteBuffer.allocate(TRANSFER_BYTES);
         long done = 0;
-        while (done < count && source.read(buffer.clear().limit((int) Math.min(TRANSFER_BYTES, count - done))) > 0) {
+        while (done < most && source.read(buffer.clear().limit((int) Math.min(TRANSFER_BYTES, most - done))) > 0) {
             done += write(buffer.flip(), position + done);
         }
         return done;
     }
 
     @Override
-    public MappedByteBuffer map(MapMode mode, long position, long size) {
+    public MappedByteBuffer map(MapMode mode, long position, long size) throws IOException {
+        usable();
+        Objects.requireNonNull(mode);
+        requireNotNegative(Math.min(position, size));
+        if (size > Integer.MAX_VALUE || position + size < 0) {
+            throw new IllegalArgumentException("The region is too large");
+        }
+        (mode == MapMode.READ_ONLY ? this : writable()).readable();
         throw Refusals.refuseUseOfFile("mapping a file that was written");
     }
 
     @Override
     public FileLock tryLock(long position, long size, boolean isShared) throws IOException {
-        return lock(position, size, isShared);
+        requireOpen(this);
+        if (isShared ? !reads : !writes) {
+            throw isShared ? new NonReadableChannelException() : new NonWritableChannelException();
+        }
+        return inode.locks.add(this, position, size, isShared);
     }
 
-    /** No other process has this file. A lock covers all of it. */
     @Override
     public FileLock lock(long position, long size, boolean isShared) throws IOException {
-        if (usable().inode.isLocked) {
-            throw new OverlappingFileLockException();
+        FileLock lock = tryLock(position, size, isShared);
+        if (Scheduler.current.isInterrupted) {
+            close();
+            throw new FileLockInterruptionException();
         }
-        hasLock = true;
-        inode.isLocked = true;
-        return new FileLock(this, position, size, isShared) {
-            @Override
-            public boolean isValid() {
-                return hasLock;
-            }
-
-            @Override
-            public void release() {
-                unlock();
-            }
-        };
+        return lock;
     }
 
+    /** Its locks and its stream ask whether it is open. */
     @Override
-    protected void implCloseChannel() {
-        unlock();
+    protected void implCloseChannel() { }
+
+    private static void requireMode(boolean isAllowed) throws IOException {
+        if (!isAllowed) {
+            throw new IOException("Bad file descriptor");
+        }
     }
 
-    private void unlock() {
-        inode.isLocked &= !hasLock;
-        hasLock = false;
+    private static void requireNotNegative(long number) {
+        if (number < 0) {
+            throw new IllegalArgumentException("Negative position or size");
+        }
+    }
+
+    private static void requireOpen(Channel channel) throws ClosedChannelException {
+        if (!channel.isOpen()) {
+            throw new ClosedChannelException();
+        }
+    }
+
+    private OpenFile readable() throws IOException {
+        if (!usable().reads) {
+            throw new NonReadableChannelException();
+        }
+        return this;
+    }
+
+    private OpenFile writable() throws IOException {
+        if (!usable().writes) {
+            throw new NonWritableChannelException();
+        }
+        return this;
     }
 
     /** As in the JDK, an interrupt closes the channel. */
     private OpenFile usable() throws IOException {
-        if (!isOpen()) {
-            throw new ClosedChannelException();
-        }
+        Scheduler.poll();
+        requireOpen(this);
         if (Scheduler.current.isInterrupted) {
             close();
             throw new ClosedByInterruptException();

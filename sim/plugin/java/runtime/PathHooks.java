@@ -2,12 +2,9 @@ package zksim.runtime;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.SeekableByteChannel;
 import java.nio.file.CopyOption;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,10 +13,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import zksim.runtime.Hook.Replaces;
 
@@ -48,10 +50,15 @@ public final class PathHooks {
             || options.contains(StandardOpenOption.DELETE_ON_CLOSE) || Disk.own().needsMemory(path.toString());
     }
 
-    @Replaces(value = {FILES + "exists", FILES + "isReadable", FILES + "isWritable", FILES + "isExecutable"},
+    @Replaces(value = {FILES + "exists", FILES + "isReadable", FILES + "isWritable"},
         when = "hasChanged", ignoresRest = true)
     public static boolean exists(Path path) {
         return FileHooks.exists(path.toFile());
+    }
+
+    @Replaces(value = FILES + "isExecutable", when = "hasChanged")
+    public static boolean isExecutable(Path path) {
+        return FileHooks.canExecute(path.toFile());
     }
 
     @Replaces(value = FILES + "isDirectory", when = "hasChanged", ignoresRest = true)
@@ -70,11 +77,19 @@ public final class PathHooks {
         return path;
     }
 
-    /** A copy may do anything to its view, as root may. */
-    @Replaces(value = FILES + "setPosixFilePermissions", when = "isPlain", ignoresRest = true)
-    public static Path setPermissions(Path path) throws IOException {
-        checkAccess(null, path);
+    @Replaces(value = FILES + "setPosixFilePermissions", when = "isPlain")
+    public static Path setPermissions(Path path, Set<PosixFilePermission> permissions) throws IOException {
+        Disk.own().load(path.toString()).setPermissions(permissions);
         return path;
+    }
+
+    public static boolean hasView(Path path, Class<?> kind) {
+        return hasChanged(path) && kind.isAssignableFrom(AttributeView.class);
+    }
+
+    @Replaces(value = FILES + "getFileAttributeView", when = "hasView", ignoresRest = true)
+    public static FileAttributeView view(Path path, Class<?> kind) {
+        return new AttributeView(kind == PosixFileAttributeView.class ? "posix" : "basic", path.toString());
     }
 
     @Replaces(value = "sun.nio.fs.UnixPath.toRealPath", when = "hasChanged", ignoresRest = true)
@@ -85,7 +100,7 @@ public final class PathHooks {
 
     @Replaces(value = "sun.nio.fs.UnixPath.toUri", when = "hasChanged")
     public static java.net.URI uri(Path path) {
-        return path.toFile().toURI();
+        return java.net.URI.create(path.toFile().toURI().toASCIIString().replaceFirst(":", "://"));
     }
 
     @Replaces(value = PROVIDER + "checkAccess", when = "hasChanged", ignoresRest = true)
@@ -97,10 +112,10 @@ public final class PathHooks {
 
     @Replaces(value = PROVIDER + "readAttributes", when = "hasChanged", ignoresRest = true)
     public static BasicFileAttributes attributes(Object provider, Path path, Class<?> kind) throws IOException {
-        if (kind != BasicFileAttributes.class) {
+        if (!kind.isAssignableFrom(Attributes.class)) {
             throw new UnsupportedOperationException(kind.getName());
         }
-        return Disk.own().load(path.toString());
+        return Disk.own().load(path.toString()).attributes();
     }
 
     @Replaces(value = PROVIDER + "readAttributesIfExists?", when = "hasChanged", ignoresRest = true)
@@ -108,30 +123,35 @@ public final class PathHooks {
         return exists(path) ? attributes(provider, path, kind) : null;
     }
 
-    @Replaces(value = PROVIDER + "newFileChannel", when = "needsMemory", ignoresRest = true)
-    public static FileChannel open(Object provider, Path path, Set<? extends OpenOption> options) throws IOException {
-        return Disk.own().open(path.toString(), options);
+    @Replaces(value = {PROVIDER + "newFileChannel", PROVIDER + "newByteChannel"}, when = "needsMemory")
+    public static Object open(Object provider, Path path, Set<? extends OpenOption> options,
+        FileAttribute<?>[] attributes) throws IOException {
+        options.forEach(Objects::requireNonNull);
+        boolean takesAttributes = attributes.length > 0 && !exists(path);
+        OpenFile file = Disk.own().open(path.toString(), options);
+        if (takesAttributes) {
+            initialise(file.inode, attributes);
+        }
+        return file;
     }
 
-    @Replaces(value = PROVIDER + "newByteChannel", when = "needsMemory", ignoresRest = true)
-    public static SeekableByteChannel openBytes(Object provider, Path path, Set<? extends OpenOption> options)
-        throws IOException {
-        return open(provider, path, options);
+    @Replaces(PROVIDER + "createDirectory")
+    public static void makeFolder(Object provider, Path path, FileAttribute<?>[] attributes) throws IOException {
+        initialise(Disk.own().create(path.toString(), true), attributes);
     }
 
-    @Replaces(value = PROVIDER + "createDirectory", ignoresRest = true)
-    public static void makeFolder(Object provider, Path path) throws IOException {
-        Disk.own().create(path.toString(), true);
+    private static void initialise(Inode inode, FileAttribute<?>[] attributes) {
+        for (FileAttribute<?> attribute : attributes) {
+            if (!attribute.name().endsWith(":permissions")) {
+                throw new UnsupportedOperationException(attribute.name());
+            }
+            inode.setPermissions((Set<?>) attribute.value());
+        }
     }
 
     @Replaces(PROVIDER + "implDelete")
     public static boolean delete(Object provider, Path path, boolean mustExist) throws IOException {
-        if (!mustExist && !exists(path)) {
-            for (Path above = path.getParent(); above != null; above = above.getParent()) {
-                if (isFile(above)) {
-                    throw new FileSystemException(path.toString(), null, "Not a directory");
-                }
-            }
+        if (!mustExist && !exists(path) && Disk.own().absence(path.toString()) instanceof NoSuchFileException) {
             return false;
         }
         Disk.own().delete(path.toString());
@@ -141,6 +161,9 @@ public final class PathHooks {
     @Replaces(PROVIDER + "move")
     public static void move(Object provider, Path from, Path to, CopyOption[] options) throws IOException {
         if (needsTransfer(from, to, options)) {
+            if (isFolder(from) != isFolder(to) && !List.of(options).contains(StandardCopyOption.ATOMIC_MOVE)) {
+                delete(provider, to, false);
+            }
             Disk.own().rename(from.toString(), to.toString());
         }
     }
@@ -150,7 +173,12 @@ public final class PathHooks {
         if (needsTransfer(from, to, options)) {
             byte[] bytes = isFolder(from) ? new byte[0] : Files.readAllBytes(from);
             delete(provider, to, false);
-            Disk.own().create(to.toString(), isFolder(from)).write(ByteBuffer.wrap(bytes), 0);
+            Inode inode = Disk.own().create(to.toString(), isFolder(from));
+            inode.write(ByteBuffer.wrap(bytes), 0);
+            inode.setPermissions(Files.getPosixFilePermissions(from));
+            if (List.of(options).contains(StandardCopyOption.COPY_ATTRIBUTES)) {
+                touch(to, Files.getLastModifiedTime(from));
+            }
         }
     }
 
@@ -158,19 +186,27 @@ public final class PathHooks {
     public static DirectoryStream<Path> list(Object provider, Path folder, DirectoryStream.Filter<? super Path> filter)
         throws IOException {
         List<Path> paths = new ArrayList<>();
-        for (String name : Disk.own().list(folder.toString())) {
+        for (String name : Disk.own().list(folder.toString().isEmpty() ? "." : folder.toString())) {
             if (filter.accept(folder.resolve(name))) {
                 paths.add(folder.resolve(name));
             }
         }
         return new DirectoryStream<>() {
+            private boolean isUsed;
+
             @Override
             public Iterator<Path> iterator() {
-                return paths.iterator();
+                if (isUsed) {
+                    throw new IllegalStateException("The stream is closed, or has given its iterator");
+                }
+                isUsed = true;
+                return List.copyOf(paths).iterator();
             }
 
             @Override
-            public void close() { }
+            public void close() {
+                isUsed = true;
+            }
         };
     }
 

@@ -10,6 +10,7 @@ import java.net.SocketException;
 import java.net.SocketImpl;
 import java.net.SocketOption;
 import java.net.SocketTimeoutException;
+import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Set;
@@ -18,6 +19,8 @@ import sun.net.PlatformSocketImpl;
 /** What the JDK's Socket and ServerSocket stand on. As with real ones, an interrupt does not end a wait. */
 final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
     private Endpoint endpoint;
+    private int timeoutMillis;
+    private boolean hasUrgentDataInline;
 
     PlainSocket(Endpoint endpoint) {
         this.endpoint = endpoint;
@@ -26,7 +29,7 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
     @Override
     protected void create(boolean isStream) {
         if (!isStream) {
-            throw Refusals.refuse("UDP");
+            throw Refusals.refuse("UDP through a Socket");
         }
     }
 
@@ -51,7 +54,7 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
         long due = Clocks.timeout(millis);
         try {
             while (!connection.finishConnect()) {
-                await(due);
+                await(due, "Connect");
             }
         } catch (IOException failure) {
             close();
@@ -62,12 +65,9 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
 
     @Override
     protected void bind(InetAddress host, int own) throws IOException {
+        endpoint.bind(new InetSocketAddress(host, own));
         address = host;
-        localport = own;
-        if (endpoint instanceof Listener listener) {
-            listener.bind(new InetSocketAddress(host, own));
-            localport = listener.local.getPort();
-        }
+        localport = endpoint.local.getPort();
     }
 
     @Override
@@ -77,9 +77,9 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
 
     @Override
     protected void accept(SocketImpl accepted) throws IOException {
-        long due = Clocks.timeout((Integer) getOption(SO_TIMEOUT));
+        long due = Clocks.timeout(timeoutMillis);
         while (endpoint.readiness() == 0) {
-            await(due);
+            await(due, "Accept");
         }
         ((PlainSocket) accepted).adopt(((Listener) endpoint).accept());
     }
@@ -95,14 +95,19 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
 
             @Override
             public int read(byte[] into, int offset, int length) throws IOException {
-                long due = Clocks.timeout((Integer) getOption(SO_TIMEOUT));
+                long due = Clocks.timeout(timeoutMillis);
                 ByteBuffer buffer = ByteBuffer.wrap(into, offset, length);
                 int count = connection().read(buffer);
                 while (count == 0 && length > 0) {
-                    await(due);
+                    await(due, "Read");
                     count = connection().read(buffer);
                 }
-                return count;
+                return length == 0 ? 0 : count;
+            }
+
+            @Override
+            public int available() throws IOException {
+                return PlainSocket.this.available();
             }
         };
     }
@@ -117,7 +122,12 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
 
             @Override
             public void write(byte[] from, int offset, int length) throws IOException {
-                connection().write(ByteBuffer.wrap(from, offset, length));
+                ByteBuffer buffer = ByteBuffer.wrap(from, offset, length);
+                while (buffer.hasRemaining()) {
+                    if (connection().write(buffer) == 0) {
+                        await(Task.NEVER, "Write");
+                    }
+                }
             }
         };
     }
@@ -132,12 +142,15 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
         endpoint.close();
     }
 
-    /** The peer learns only of close(). */
     @Override
-    protected void shutdownInput() { }
+    protected void shutdownInput() throws IOException {
+        connection().shutdownInput();
+    }
 
     @Override
-    protected void shutdownOutput() { }
+    protected void shutdownOutput() throws IOException {
+        connection().shutdownOutput();
+    }
 
     @Override
     protected void sendUrgentData(int data) {
@@ -147,23 +160,28 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
     @Override
     public void setOption(int option, Object value) throws SocketException {
         requireOpen();
-        endpoint.options.put(option, value);
+        switch (option) {
+            case SO_TIMEOUT -> timeoutMillis = (Integer) value;
+            case SO_OOBINLINE -> hasUrgentDataInline = (Boolean) value;
+            case SO_LINGER -> endpoint.setOption(nameOf(option), value instanceof Boolean ? -1 : value);
+            default -> endpoint.setOption(nameOf(option), value);
+        }
     }
 
     @Override
     public Object getOption(int option) throws SocketException {
         requireOpen();
-        return endpoint.options.getOrDefault(option, switch (option) {
-            case SO_BINDADDR -> Copy.active.setup.address();
-            case SO_SNDBUF, SO_RCVBUF -> Endpoint.BUFFER_BYTES;
-            case SO_TIMEOUT, IP_TOS -> 0;
-            default -> false;
-        });
+        return switch (option) {
+            case SO_TIMEOUT -> timeoutMillis;
+            case SO_OOBINLINE -> hasUrgentDataInline;
+            case SO_BINDADDR -> endpoint.local.getAddress();
+            default -> endpoint.option(nameOf(option));
+        };
     }
 
     @Override
     protected <T> void setOption(SocketOption<T> name, T value) {
-        endpoint.options.put(name, value);
+        endpoint.setOption(name, value);
     }
 
     @Override
@@ -173,7 +191,20 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
 
     @Override
     protected Set<SocketOption<?>> supportedOptions() {
-        return Endpoint.OPTIONS;
+        return endpoint.supportedOptions();
+    }
+
+    private static SocketOption<?> nameOf(int option) throws SocketException {
+        return switch (option) {
+            case SO_SNDBUF -> StandardSocketOptions.SO_SNDBUF;
+            case SO_RCVBUF -> StandardSocketOptions.SO_RCVBUF;
+            case SO_KEEPALIVE -> StandardSocketOptions.SO_KEEPALIVE;
+            case SO_REUSEADDR -> StandardSocketOptions.SO_REUSEADDR;
+            case SO_LINGER -> StandardSocketOptions.SO_LINGER;
+            case TCP_NODELAY -> StandardSocketOptions.TCP_NODELAY;
+            case IP_TOS -> StandardSocketOptions.IP_TOS;
+            default -> throw new SocketException("Unknown option " + option);
+        };
     }
 
     private void adopt(Connection connection) {
@@ -184,6 +215,7 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
     }
 
     private Connection connection() throws SocketException {
+        Scheduler.poll();
         requireOpen();
         return (Connection) endpoint;
     }
@@ -194,10 +226,10 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
         }
     }
 
-    private void await(long due) throws IOException {
+    private void await(long due, String operation) throws IOException {
         requireOpen();
         if (Copy.active.now() >= due) {
-            throw new SocketTimeoutException("timed out");
+            throw new SocketTimeoutException(operation + " timed out");
         }
         endpoint.waiters.await(due);
         requireOpen();

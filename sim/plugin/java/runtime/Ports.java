@@ -6,39 +6,57 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The ports of a copy's machine. */
+/** The TCP or UDP ports of a copy's machine. */
 final class Ports {
     private static final int FIRST_FREE = 32_768;
     private static final int FREE_COUNT = 28_000;
 
-    private final Map<Integer, Listener> listeners = new HashMap<>();
+    /** The latest socket that was bound to each port. */
+    private final Map<Integer, Endpoint> bound = new HashMap<>();
     private int takenCount;
 
-    int nextFree() {
-        return FIRST_FREE + takenCount++ % FREE_COUNT;
+    int nextFree() throws BindException {
+        for (int tries = 0; tries < FREE_COUNT; tries++) {
+            int port = FIRST_FREE + takenCount++ % FREE_COUNT;
+            if (!isTaken(port)) {
+                return port;
+            }
+        }
+        throw new BindException("Cannot assign requested address");
     }
 
-    void listen(int port, Listener listener) throws BindException {
-        if (openAt(port) != null) {
+    /** Returns the port, which is any free one for 0. */
+    int bind(int wanted, Endpoint endpoint) throws BindException {
+        int port = wanted == 0 ? nextFree() : wanted;
+        if (isTaken(port)) {
             throw new BindException("Address already in use");
         }
-        listeners.put(port, listener);
+        bound.put(port, endpoint);
+        return port;
+    }
+
+    private boolean isTaken(int port) {
+        return bound.containsKey(port) && !bound.get(port).isClosed;
     }
 
     boolean hasListenedOn(int port) {
-        return listeners.containsKey(port);
+        return bound.get(port) instanceof Listener;
+    }
+
+    /** Returns null unless this machine has the address and has ever bound its port. */
+    Endpoint latestAt(InetSocketAddress address) {
+        InetAddress host = address.getAddress();
+        boolean isOwn = host.isLoopbackAddress() || host.isAnyLocalAddress()
+            || host.equals(Copy.active.setup.address());
+        return isOwn ? bound.get(address.getPort()) : null;
     }
 
     /** Returns null unless this machine has the address and listens there. */
     Listener listenerAt(InetSocketAddress address) {
-        InetAddress host = address.getAddress();
-        boolean isOwn = host.isLoopbackAddress() || host.isAnyLocalAddress()
-            || host.equals(Copy.active.setup.address());
-        return isOwn ? openAt(address.getPort()) : null;
+        return latestAt(address) == null ? null : openAt(address.getPort());
     }
 
     Listener openAt(int port) {
-        Listener listener = listeners.get(port);
-        return listener == null || listener.isClosed ? null : listener;
+        return bound.get(port) instanceof Listener listener && !listener.isClosed ? listener : null;
     }
 }

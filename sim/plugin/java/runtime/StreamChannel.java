@@ -1,25 +1,20 @@
 package zksim.runtime;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
-import java.net.SocketException;
 import java.net.SocketOption;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
+import java.nio.channels.AlreadyConnectedException;
+import java.nio.channels.ConnectionPendingException;
 import java.nio.channels.NoConnectionPendingException;
 import java.nio.channels.NotYetConnectedException;
 import java.nio.channels.SocketChannel;
-import java.nio.channels.UnresolvedAddressException;
 import java.util.Set;
 
 /** A connection as java.nio sees it. */
-final class StreamChannel extends SocketChannel implements ChannelSelector.Selectable {
+public final class StreamChannel extends SocketChannel implements Selectable {
     private final Connection connection;
     private Socket socket;
 
@@ -35,94 +30,98 @@ final class StreamChannel extends SocketChannel implements ChannelSelector.Selec
 
     @Override
     public boolean connect(SocketAddress address) throws IOException {
-        requireOpen();
-        if (((InetSocketAddress) address).isUnresolved()) {
-            throw new UnresolvedAddressException();
-        }
-        connection.dial((InetSocketAddress) address);
+        dial(address);
         return isBlocking() && finishConnect();
+    }
+
+    private void dial(SocketAddress address) throws IOException {
+        InetSocketAddress remote = Endpoint.resolved(address);
+        requireOpen();
+        if (connection.remote != null) {
+            throw isConnected() ? new AlreadyConnectedException() : new ConnectionPendingException();
+        }
+        closeIfInterrupted();
+        connection.dial(remote);
     }
 
     @Override
     public boolean finishConnect() throws IOException {
+        return finishConnect(Task.NEVER);
+    }
+
+    private boolean finishConnect(long due) throws IOException {
         requireOpen();
         if (connection.remote == null) {
             throw new NoConnectionPendingException();
         }
         try {
             while (!connection.finishConnect() && isBlocking()) {
-                awaitChange();
+                awaitChange(due, "Connect");
             }
-        } catch (ConnectException refused) {
+        } catch (IOException failure) {
             close();
-            throw refused;
+            throw failure;
         }
         return connection.isConnected();
     }
 
     @Override
     public int read(ByteBuffer into) throws IOException {
-        int count = connected().read(into);
-        while (count == 0 && into.hasRemaining() && isBlocking()) {
-            awaitChange();
-            count = connection.read(into);
-        }
-        return count;
+        return Transfers.read(this, connected(), into, Task.NEVER);
     }
 
     @Override
     public long read(ByteBuffer[] into, int offset, int length) throws IOException {
-        for (int i = offset; i < offset + length; i++) {
-            if (into[i].hasRemaining()) {
-                return read(into[i]);
-            }
-        }
-        return 0;
+        return Transfers.read(this, connected(), Buffers.range(into, offset, length));
     }
 
     @Override
     public int write(ByteBuffer from) throws IOException {
-        return connected().write(from);
+        return Transfers.write(this, connected(), from);
     }
 
     @Override
     public long write(ByteBuffer[] from, int offset, int length) throws IOException {
-        long count = 0;
-        for (int i = offset; i < offset + length; i++) {
-            count += write(from[i]);
+        return Transfers.write(this, connected(), Buffers.range(from, offset, length));
+    }
+
+    @Override
+    public SocketChannel bind(SocketAddress address) throws IOException {
+        requireOpen();
+        if (isConnectionPending()) {
+            throw new ConnectionPendingException();
         }
-        return count;
-    }
-
-    @Override
-    public SocketChannel bind(SocketAddress address) {
+        connection.bind(address);
         return this;
     }
 
     @Override
-    public <T> SocketChannel setOption(SocketOption<T> name, T value) {
-        connection.options.put(name, value);
+    public <T> SocketChannel setOption(SocketOption<T> name, T value) throws IOException {
+        requireOpen();
+        connection.setOption(name, value);
         return this;
     }
 
     @Override
-    public <T> T getOption(SocketOption<T> name) {
+    public <T> T getOption(SocketOption<T> name) throws IOException {
+        requireOpen();
         return connection.option(name);
     }
 
     @Override
     public Set<SocketOption<?>> supportedOptions() {
-        return Endpoint.OPTIONS;
+        return connection.supportedOptions();
     }
 
-    /** The peer learns only of close(). */
     @Override
-    public SocketChannel shutdownInput() {
+    public SocketChannel shutdownInput() throws IOException {
+        connected().shutdownInput();
         return this;
     }
 
     @Override
-    public SocketChannel shutdownOutput() {
+    public SocketChannel shutdownOutput() throws IOException {
+        connected().shutdownOutput();
         return this;
     }
 
@@ -137,23 +136,21 @@ final class StreamChannel extends SocketChannel implements ChannelSelector.Selec
     }
 
     @Override
-    public SocketAddress getRemoteAddress() {
+    public SocketAddress getRemoteAddress() throws IOException {
+        requireOpen();
         return connection.remote;
     }
 
     @Override
-    public SocketAddress getLocalAddress() {
+    public SocketAddress getLocalAddress() throws IOException {
+        requireOpen();
         return connection.local;
     }
 
     @Override
     public Socket socket() {
-        try {
-            socket = socket == null ? new Adaptor(new PlainSocket(connection)) : socket;
-            return socket;
-        } catch (SocketException impossible) {
-            throw new InternalError(impossible);
-        }
+        socket = socket == null ? (Socket) newAdaptor("sun.nio.ch.SocketAdaptor") : socket;
+        return socket;
     }
 
     @Override
@@ -172,74 +169,46 @@ final class StreamChannel extends SocketChannel implements ChannelSelector.Selec
         return connection;
     }
 
-    private void requireOpen() throws ClosedChannelException {
-        if (!isOpen()) {
-            throw new ClosedChannelException();
-        }
+    // What the JDK's SocketAdaptor calls. A timeout of 0 means no limit.
+
+    public void blockingConnect(SocketAddress address, long nanos) throws IOException {
+        requireBlocking();
+        dial(address);
+        finishConnect(Clocks.timeout(Clocks.roundUp(0, nanos == Long.MAX_VALUE ? 0 : nanos)));
     }
 
-    /** Socket keeps a state of its own, which the channel's has to replace. */
-    private final class Adaptor extends Socket {
-        private final PlainSocket plain;
+    public int blockingRead(byte[] into, int offset, int length, long nanos) throws IOException {
+        ByteBuffer buffer = ByteBuffer.wrap(into, offset, length);
+        requireBlocking();
+        return length == 0 ? 0 : Transfers.read(this, connected(), buffer, Clocks.timeout(Clocks.roundUp(0, nanos)));
+    }
 
-        Adaptor(PlainSocket plain) throws SocketException {
-            super(plain);
-            this.plain = plain;
-        }
+    public void blockingWriteFully(byte[] from, int offset, int length) throws IOException {
+        requireBlocking();
+        write(ByteBuffer.wrap(from, offset, length));
+    }
 
-        @Override
-        public SocketChannel getChannel() {
-            return StreamChannel.this;
-        }
+    public int available() throws IOException {
+        return connected().available();
+    }
 
-        @Override
-        public void connect(SocketAddress address, int millis) throws IOException {
-            plain.connect(address, millis);
-        }
+    public boolean isInputOpen() {
+        return !connection.isInputShut;
+    }
 
-        @Override
-        public InputStream getInputStream() {
-            return plain.getInputStream();
-        }
+    public boolean isOutputOpen() {
+        return !connection.isOutputShut;
+    }
 
-        @Override
-        public OutputStream getOutputStream() {
-            return plain.getOutputStream();
-        }
+    public SocketAddress localAddress() {
+        return connection.local;
+    }
 
-        @Override
-        public boolean isConnected() {
-            return connection.isConnected();
-        }
+    public SocketAddress remoteAddress() {
+        return connection.remote;
+    }
 
-        @Override
-        public InetAddress getInetAddress() {
-            return isConnected() ? connection.remote.getAddress() : null;
-        }
-
-        @Override
-        public int getPort() {
-            return isConnected() ? connection.remote.getPort() : 0;
-        }
-
-        @Override
-        public SocketAddress getRemoteSocketAddress() {
-            return isConnected() ? connection.remote : null;
-        }
-
-        @Override
-        public SocketAddress getLocalSocketAddress() {
-            return connection.local;
-        }
-
-        @Override
-        public boolean isClosed() {
-            return !isOpen();
-        }
-
-        @Override
-        public void close() throws IOException {
-            StreamChannel.this.close();
-        }
+    public int sendOutOfBandData(byte data) {
+        throw Refusals.refuse("urgent data");
     }
 }

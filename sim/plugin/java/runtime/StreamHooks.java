@@ -2,6 +2,7 @@ package zksim.runtime;
 
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -11,10 +12,12 @@ import java.io.FileNotFoundException;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.SyncFailedException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.OpenOption;
+import java.util.Objects;
 import java.util.Set;
 import zksim.runtime.Hook.Redirects;
 import zksim.runtime.Hook.Replaces;
@@ -58,7 +61,7 @@ public final class StreamHooks {
 
     @Replaces(value = RANDOM + "open", when = "needsMemory")
     public static void open(RandomAccessFile file, String path, int mode) throws IOException {
-        attach(file, path, (mode & READ_ONLY) == 0 ? Set.of(WRITE, CREATE) : Set.of());
+        attach(file, path, (mode & READ_ONLY) == 0 ? Set.of(READ, WRITE, CREATE) : Set.of());
     }
 
     @Replaces(value = {IN + "read", RANDOM + "read"}, when = SIMULATED)
@@ -74,7 +77,8 @@ public final class StreamHooks {
 
     @Replaces(value = {IN + "read", RANDOM + "read"}, when = SIMULATED)
     public static int read(Object stream, byte[] into, int offset, int length) throws IOException {
-        return fileOf(stream).get(ByteBuffer.wrap(into, offset, length));
+        ByteBuffer buffer = ByteBuffer.wrap(into, offset, length);
+        return length == 0 ? 0 : fileOf(stream).get(buffer);
     }
 
     @Replaces(value = {OUT + "write", RANDOM + "write"}, when = SIMULATED)
@@ -89,21 +93,28 @@ public final class StreamHooks {
 
     @Replaces(value = {OUT + "write", RANDOM + "write"}, when = SIMULATED)
     public static void write(Object stream, byte[] from, int offset, int length) throws IOException {
+        Objects.checkFromIndexSize(offset, length, from.length);
         if (attached(descriptorOf(stream)) == null) {
             Copy.active.console.write(from, offset, length);
-        } else {
+        } else if (length > 0) {
             fileOf(stream).put(ByteBuffer.wrap(from, offset, length));
         }
     }
 
     @Replaces(value = RANDOM + "writeBytes", when = SIMULATED)
     public static void writeBytes(Object file, String text) throws IOException {
-        write(file, text.getBytes(StandardCharsets.ISO_8859_1));
+        byte[] bytes = new byte[text.length()];
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[i] = (byte) text.charAt(i);
+        }
+        write(file, bytes);
     }
 
     @Replaces(value = RANDOM + "writeChars", when = SIMULATED)
     public static void writeChars(Object file, String text) throws IOException {
-        write(file, text.getBytes(StandardCharsets.UTF_16BE));
+        ByteBuffer bytes = ByteBuffer.allocate(Character.BYTES * text.length());
+        bytes.asCharBuffer().put(text);
+        write(file, bytes.array());
     }
 
     @Replaces(value = IN + "length", when = SIMULATED)
@@ -156,10 +167,18 @@ public final class StreamHooks {
         }
     }
 
+    @Replaces(value = "java.io.FileDescriptor.valid", when = SIMULATED)
+    public static boolean isValid(Object descriptor) {
+        OpenFile file = attached((FileDescriptor) descriptor);
+        return file == null || file.isOpen();
+    }
+
     @Redirects("java.io.FileDescriptor.sync")
     public static void sync(FileDescriptor descriptor) throws IOException {
         if (!Scheduler.isOn()) {
             descriptor.sync();
+        } else if (!descriptor.valid()) {
+            throw new SyncFailedException("sync failed");
         } else if (attached(descriptor) != null) {
             attached(descriptor).inode.sync();
         }
@@ -167,17 +186,20 @@ public final class StreamHooks {
 
     @Redirects(RANDOM + "length")
     public static long length(RandomAccessFile file) throws IOException {
-        return isSimulated(file) ? size(file) : file.length();
+        return Scheduler.isOn() && isSimulated(file) ? size(file) : file.length();
     }
 
     @Redirects(RANDOM + "getFilePointer")
     public static long filePointer(RandomAccessFile file) throws IOException {
-        return isSimulated(file) ? position(file) : file.getFilePointer();
+        return Scheduler.isOn() && isSimulated(file) ? position(file) : file.getFilePointer();
     }
 
     @Redirects(RANDOM + "setLength")
     public static void setLength(RandomAccessFile file, long length) throws IOException {
-        if (isSimulated(file)) {
+        if (Scheduler.isOn() && isSimulated(file)) {
+            if (length < 0 || !fileOf(file).writes) {
+                throw new IOException("Invalid argument");
+            }
             fileOf(file).inode.resize(length);
             seek(file, Math.min(position(file), length));
         } else {
@@ -189,8 +211,12 @@ public final class StreamHooks {
         OpenFile file;
         try {
             file = Disk.own().open(path, options);
-        } catch (IOException failure) {
-            throw new FileNotFoundException(path + " (No such file or directory)");
+        } catch (FileSystemException failure) {
+            String reason = Objects.requireNonNullElse(failure.getReason(), "No such file or directory");
+            throw new FileNotFoundException(path + " (" + reason + ")");
+        }
+        if (file.inode.isDirectory()) {
+            throw new FileNotFoundException(path + " (Is a directory)");
         }
         Task.UNSAFE.putReference(descriptorOf(stream), FILE_OF_DESCRIPTOR, file);
     }
@@ -200,6 +226,7 @@ public final class StreamHooks {
     }
 
     private static OpenFile fileOf(Object stream) throws IOException {
+        Scheduler.poll();
         OpenFile file = (OpenFile) channel(stream);
         if (!file.isOpen()) {
             throw new IOException("Stream Closed");

@@ -60,7 +60,7 @@ public final class Hooks extends Bytecode {
             int receivers = isStatic ? 0 : 1;
             int missing = receivers + given.length - own.length;
             boolean fits = (missing == 0 || missing > 0 && options.containsKey("ignoresRest"))
-                && accepts(Type.getReturnType(method.desc), Type.getReturnType(descriptor));
+                && (kind == Kind.Follows || accepts(Type.getReturnType(method.desc), Type.getReturnType(descriptor)));
             for (int i = receivers; fits && i < own.length; i++) {
                 fits = accepts(own[i], given[i - receivers]);
             }

@@ -81,11 +81,22 @@ final class Rewriter extends Bytecode {
             || "java/lang/Thread".equals(call.owner) || "java/lang/invoke/VarHandle".equals(call.owner);
         if (isConcurrent && !CONSTRUCTOR.equals(call.name)) {
             code.insertBefore(call, point());
+        } else if (mayBePolled(call)) {
+            code.insertBefore(call, runtime("Scheduler", "poll", "()V"));
         } else if ("java/lang/Class".equals(call.owner) && "forName".equals(call.name)
             && call.desc.startsWith("(Ljava/lang/String;)")) {
             code.insertBefore(call, new LdcInsnNode(Type.getObjectType(node.name)));
             code.set(call, runtime("Loaders", "forName", "(Ljava/lang/String;Ljava/lang/Class;)Ljava/lang/Class;"));
         }
+    }
+
+    /** A loop may wait for a file, or for a thread whose class is the program's. */
+    private static boolean mayBePolled(MethodInsnNode call) {
+        return switch (call.name) {
+            case "isInterrupted", "interrupted", "isAlive" -> "()Z".equals(call.desc);
+            case "getState" -> "()Ljava/lang/Thread$State;".equals(call.desc);
+            default -> "java/io/File".equals(call.owner) || "java/nio/file/Files".equals(call.owner);
+        };
     }
 
     private void rewriteAccess(InsnList code, FieldInsnNode access) {
