@@ -180,7 +180,7 @@ static struct record *random_record(uint64_t seed, int rows)
     struct verdict_row verdict = {record_string(record, "integrity"), VERDICT_UNKNOWN, 12,
                                   .explanation = record_string(record, "why")};
     g_array_append_val(record->verdicts, verdict);
-    record_warn_of_line(record, WARNING_NO_EFFECT, 7, "nobody was hit");
+    record_add_warning(record, WARNING_NO_EFFECT, 7, "line 7 hit no node, because none was up");
     return record;
 }
 
