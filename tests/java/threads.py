@@ -54,7 +54,7 @@ def check_each_way(*arguments):
 
 
 def test_threads_follow_the_specification():
-    compile_java(ZOOKEEPER, "--release", "17", CASES / "Lifecycle.java", CASES / "Pinned.java")
+    compile_java(ZOOKEEPER, "--release", "17", *(CASES / f"{name}.java" for name in ("Lifecycle", "Pinned", "Hoarder")))
     real = jdk("java", "-cp", "classes", "Lifecycle", "10").strip()
     scenario({"Lifecycle": "-Dstatus=1 Lifecycle 300"}, class_path=ZOOKEEPER, seconds=10)
     has(call(2, "run", "app.scn"), has(real, "main has ended"))  # zksim quotes the last line before such an exit
@@ -64,6 +64,11 @@ def test_programs_each_way():
     scenario({"2 as Pinned": "Pinned", "Lifecycle": "Lifecycle 30"}, "at 2s crash Pinned-1 for 1s",
              class_path=ZOOKEEPER, seconds=5)
     check_each_way("sweep", "app.scn", "--seeds=1..3", "-j1")
+
+
+def test_no_thread_outlives_its_run():
+    scenario({"Hoarder": "Hoarder"}, class_path=ZOOKEEPER, seconds=1)
+    check_each_way("sweep", "app.scn", "--seeds=1..50", "-j1")  # together they need more than the heap
 
 
 def test_servers_each_way():
