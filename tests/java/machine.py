@@ -3,7 +3,6 @@
 import contextlib
 import functools
 import hashlib
-import json
 import os
 import re
 import resource
@@ -155,10 +154,10 @@ def test_killed_processes():
 
 def test_damped_votes():
     def events(*more):
-        text = call(0, "run", "chaos", "--seed=4", APACHE, "--set=accept=all", "--format=json", *more)
-        return json.JSONDecoder().raw_decode(text)[0]["events"]
+        text = call(0, "sweep", "chaos", "--seeds=1..12", "-j1", APACHE, "--set=accept=all", "--format=json", *more)
+        return max(map(int, re.findall(r'"events": *(\d+)', text)))
     needs(IS_SLOWEST)
-    check(events() == events("--set=dampVotes=1") < events("--set=dampVotes=0"), "no storm is damped")
+    check(events() < events("--set=dampVotes=0"), "no storm is damped")
 
 
 def test_full_heap():

@@ -106,6 +106,25 @@ static void large_runs_have_many_of_something(void)
     CHECK_INT(sessions + znodes + values, 60);
 }
 
+static int64_t count_damped(const char *lines)
+{
+    int64_t count = 0;
+    for (uint64_t seed = 1; seed <= 200; seed++) {
+        struct drawn drawn = draw(lines, ALL, seed);
+        count += drawn.settings.value[SETTING_DAMP_VOTES];
+        scenario_free(drawn.scenario);
+    }
+    return count;
+}
+
+static void most_runs_with_a_jar_damp_votes(void)
+{
+    int64_t damped = count_damped("apache /");
+    CHECK(damped > 160 && damped < 190);
+    CHECK_INT(count_damped("apache /\nset dampVotes 0"), 0);
+    CHECK_INT(count_damped(""), 0);
+}
+
 static const struct test_case cases[] = {
     {"cheap kinds get most seeds, and a tenth keep the whole quiet phase", cheap_kinds_get_most_seeds},
     {"only the faults are shortened, and the kind is told", only_the_faults_are_shortened},
@@ -113,6 +132,7 @@ static const struct test_case cases[] = {
     {"given settings stay", given_settings_stay},
     {"impossible kinds are refused", impossible_kinds_are_refused},
     {"large runs have many of something", large_runs_have_many_of_something},
+    {"most runs with a jar damp votes, and no others do", most_runs_with_a_jar_damp_votes},
     {NULL, NULL},
 };
 
