@@ -1,6 +1,7 @@
 #include "checker/campaign/try/try_stages.h"
 
 #include "checker/expect/repeatable.h"
+#include "sim/apache/jvm.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/words/output_folder.h"
@@ -18,7 +19,11 @@ static char *relocate(const char *text, const char *path, GError **error)
         return NULL;
     }
     g_autofree char *absolute = scenario_plugins_text(scenario);
+    uint32_t jar = (uint32_t)scenario->settings.value[SETTING_APACHE];
     scenario_free(scenario);
+    if (jar != 0 && apache_jar_open(jar, error) == NULL) { /* in a run, this would count as the program's failure */
+        return NULL;
+    }
     return protocol_path_relocate(absolute, path);
 }
 
