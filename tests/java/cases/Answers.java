@@ -1,3 +1,6 @@
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 
@@ -28,6 +31,18 @@ abstract class Answers {
             action.run();
             return "done";
         };
+    }
+
+    /** DataOutputStream holds its real monitor while it writes. */
+    static void writeInTwoThreads(OutputStream stream) throws IOException {
+        try (DataOutputStream out = new DataOutputStream(stream)) {
+            Callable<?> writer = does(() -> {
+                for (int i = 0; i < 25_000; i++) {
+                    out.write(i);
+                }
+            });
+            print(writer, inThread(writer)::get);
+        }
     }
 
     static <T> FutureTask<T> inThread(Callable<T> call) {

@@ -1,5 +1,6 @@
 import java.io.File;
 import java.io.FileInputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URL;
@@ -22,6 +23,12 @@ import java.util.zip.ZipOutputStream;
 final class SameFiles extends Answers {
     private static Path newFile() throws IOException {
         return Files.createTempFile(Path.of("."), "case", ".jar");
+    }
+
+    static void twoWriters() throws IOException {
+        File file = newFile().toFile();
+        writeInTwoThreads(new FileOutputStream(file));
+        print(file::length);
     }
 
     /** Seeded calls on two channels of one file, with good and bad arguments and in each mode. */

@@ -37,6 +37,25 @@ final class SameJvm extends Answers {
         print(() -> queue.remove(5), reference::enqueue, reader::get);
     }
 
+    static void daemonThatCollects() throws InterruptedException {
+        FutureTask<Object> cleaning = new FutureTask<>(() -> {
+            System.gc();
+            return new ReferenceQueue<>().remove();
+        });
+        Thread cleaner = new Thread(cleaning);
+        cleaner.setDaemon(true);
+        cleaner.start();
+        Thread.sleep(50);
+        print(cleaning::isDone);
+    }
+
+    static void stopAfterTheEnd() throws InterruptedException {
+        Thread ended = new Thread();
+        ended.start();
+        ended.join();
+        print(() -> Thread.class.getMethod("stop").invoke(ended));
+    }
+
     static void loopsThatPoll() throws Exception {
         Path flag = Files.createTempDirectory(Path.of("."), "case").resolve("flag");
         Thread spinner = new Thread() {

@@ -15,6 +15,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.FutureTask;
+import jdk.net.ExtendedSocketOptions;
 
 /** Sockets and channels answer as in a real JVM. */
 final class SameSockets extends Answers {
@@ -35,6 +36,23 @@ final class SameSockets extends Answers {
                 client.getInputStream()::read, () -> client.getLocalAddress().isLoopbackAddress(),
                 does(() -> accepted.setSoLinger(true, 0)), () -> accepted.getOption(StandardSocketOptions.SO_LINGER),
                 does(accepted::close), client.getInputStream()::read);
+        }
+    }
+
+    static void twoWriters() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, ANY_PORT.getAddress());
+            Socket client = new Socket((String) null, server.getLocalPort()); Socket accepted = server.accept()) {
+            FutureTask<Integer> reader = inThread(() -> accepted.getInputStream().readAllBytes().length);
+            writeInTwoThreads(client.getOutputStream());
+            print(reader::get);
+        }
+    }
+
+    static void optionsOfLinux() throws Exception {
+        try (ServerSocket server = new ServerSocket(); SocketChannel client = SocketChannel.open()) {
+            print(does(() -> server.setOption(StandardSocketOptions.SO_REUSEPORT, true)),
+                does(() -> client.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 30)),
+                () -> client.getOption(ExtendedSocketOptions.TCP_KEEPIDLE));
         }
     }
 

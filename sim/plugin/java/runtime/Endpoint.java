@@ -18,6 +18,9 @@ abstract class Endpoint {
     private static final int BUFFER_BYTES = 65_536;
     private static final int LINGER_MAX = 65_535;
     private static final int TRAFFIC_CLASS_MAX = 255;
+    /** Linux has these too, so programs set them without asking. */
+    private static final Set<String> OTHER_OPTIONS = Set.of("SO_OOBINLINE", "SO_REUSEPORT", "SO_INCOMING_NAPI_ID",
+        "TCP_KEEPIDLE", "TCP_KEEPINTERVAL", "TCP_KEEPCOUNT", "TCP_QUICKACK", "IP_DONTFRAGMENT");
 
     final Waiters waiters = new Waiters();
     /** Most are only kept. The scenario's network decides. */
@@ -76,12 +79,11 @@ abstract class Endpoint {
         options.put(name, lingers ? Math.max(-1, Math.min((Integer) value, LINGER_MAX)) : value);
     }
 
-    /** The JDK has no public constant for SO_OOBINLINE. */
     private void requireSupport(SocketOption<?> name) {
         if (name.name().contains("MULTICAST") && this instanceof UdpSocket) {
             throw Refusals.refuse("multicast");
         }
-        if (!"SO_OOBINLINE".equals(name.name()) && !supportedOptions().contains(name)) {
+        if (!OTHER_OPTIONS.contains(name.name()) && !supportedOptions().contains(name)) {
             throw new UnsupportedOperationException("'" + name + "' not supported");
         }
     }

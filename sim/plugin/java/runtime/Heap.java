@@ -132,9 +132,9 @@ public final class Heap {
         return reference;
     }
 
-    /** A thread that asks for a collection and insists on its result would hang. */
+    /** A thread that asks for a collection and insists on its result would hang. A daemon may wait for ever. */
     private void refuseWaitForCollector(long due) {
-        if (collector == Scheduler.current) {
+        if (collector == Scheduler.current && !collector.thread.isDaemon()) {
             collector = null;
             if (due == Task.NEVER || ++futileWaits == FUTILE_WAITS_MAX) {
                 throw Copy.active.refuse("the garbage collector", "do not wait until it clears a reference");

@@ -102,6 +102,9 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
                     await(due, "Read");
                     count = connection().read(buffer);
                 }
+                if (count < 0) { // as for a file
+                    Scheduler.poll();
+                }
                 return length == 0 ? 0 : count;
             }
 
@@ -134,6 +137,7 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
 
     @Override
     protected int available() throws IOException {
+        Scheduler.poll();
         return connection().available();
     }
 
@@ -215,7 +219,6 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
     }
 
     private Connection connection() throws SocketException {
-        Scheduler.poll();
         requireOpen();
         return (Connection) endpoint;
     }

@@ -98,7 +98,9 @@ public final class Refusals {
 
     @Redirects("java.lang.Thread.suspend0?")
     public static void suspend(Thread thread) {
-        throw Copy.active.refuse("Thread.stop() and Thread.suspend()", "use interrupt()");
+        if (!Task.of(thread).hasEnded) {
+            throw Copy.active.refuse("Thread.stop() and Thread.suspend()", "use interrupt()");
+        }
     }
 
     /** All copies would share the list of drivers. */

@@ -78,7 +78,11 @@ public final class StreamHooks {
     @Replaces(value = {IN + "read", RANDOM + "read"}, when = SIMULATED)
     public static int read(Object stream, byte[] into, int offset, int length) throws IOException {
         ByteBuffer buffer = ByteBuffer.wrap(into, offset, length);
-        return length == 0 ? 0 : fileOf(stream).get(buffer);
+        int count = length == 0 ? 0 : fileOf(stream).get(buffer);
+        if (count < 0) { // Other reads and writes never pause, because the JDK may hold a real monitor around them.
+            Scheduler.poll();
+        }
+        return count;
     }
 
     @Replaces(value = {OUT + "write", RANDOM + "write"}, when = SIMULATED)
@@ -119,6 +123,7 @@ public final class StreamHooks {
 
     @Replaces(value = IN + "length", when = SIMULATED)
     public static long size(Object stream) throws IOException {
+        Scheduler.poll();
         return fileOf(stream).inode.size();
     }
 
@@ -226,7 +231,6 @@ public final class StreamHooks {
     }
 
     private static OpenFile fileOf(Object stream) throws IOException {
-        Scheduler.poll();
         OpenFile file = (OpenFile) channel(stream);
         if (!file.isOpen()) {
             throw new IOException("Stream Closed");

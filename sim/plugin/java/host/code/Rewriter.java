@@ -95,7 +95,8 @@ final class Rewriter extends Bytecode {
         return switch (call.name) {
             case "isInterrupted", "interrupted", "isAlive" -> "()Z".equals(call.desc);
             case "getState" -> "()Ljava/lang/Thread$State;".equals(call.desc);
-            default -> "java/io/File".equals(call.owner) || "java/nio/file/Files".equals(call.owner);
+            default -> call.owner.startsWith("java/io/File") || "java/io/RandomAccessFile".equals(call.owner)
+                || "java/nio/file/Files".equals(call.owner);
         };
     }
 
