@@ -28,6 +28,7 @@ final class SameFiles extends Answers {
     static void twoWriters() throws IOException {
         File file = newFile().toFile();
         writeInTwoThreads(new FileOutputStream(file));
+        writeInTwoThreads(Files.newOutputStream(file.toPath()));
         print(file::length);
     }
 

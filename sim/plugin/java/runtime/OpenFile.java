@@ -226,15 +226,20 @@ final class OpenFile extends FileChannel {
     }
 
     private OpenFile writable() throws IOException {
-        if (!usable().writes) {
+        if (!uninterrupted().writes) {
             throw new NonWritableChannelException();
         }
         return this;
     }
 
-    /** As in the JDK, an interrupt closes the channel. */
+    /** A write never pauses, because the JDK may hold a real monitor around it. */
     private OpenFile usable() throws IOException {
         Scheduler.poll();
+        return uninterrupted();
+    }
+
+    /** As in the JDK, an interrupt closes the channel. */
+    private OpenFile uninterrupted() throws IOException {
         requireOpen(this);
         if (Scheduler.current.isInterrupted) {
             close();

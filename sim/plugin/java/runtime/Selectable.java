@@ -15,9 +15,11 @@ interface Selectable extends Channel {
 
     boolean isBlocking();
 
-    /** Each operation begins here, so a loop that polls a channel lets time pass. */
+    /** Each operation begins here, so a loop that polls lets time pass. A blocking one may hold a real monitor. */
     default void requireOpen() throws ClosedChannelException {
-        Scheduler.poll();
+        if (!isBlocking()) {
+            Scheduler.poll();
+        }
         if (!isOpen()) {
             throw new ClosedChannelException();
         }

@@ -189,6 +189,7 @@ public final class StreamChannel extends SocketChannel implements Selectable {
     }
 
     public int available() throws IOException {
+        Scheduler.poll();
         return connected().available();
     }
 

@@ -19,6 +19,9 @@ final class Transfers {
             channel.awaitChange(due, "Read");
             count = connection.read(into);
         }
+        if (count < 0) {
+            Scheduler.poll();
+        }
         return count;
     }
 
