@@ -12,7 +12,7 @@
 #define MIB (INT64_C(1) << 20)
 #define GIB (INT64_C(1) << 30)
 
-enum limit { LIMIT_HEAP, LIMIT_THREADS, LIMIT_MEMORY, LIMIT_FILES };
+enum limit { LIMIT_HEAP, LIMIT_ARRAY, LIMIT_THREADS, LIMIT_MEMORY, LIMIT_FILES };
 
 /* The first that fits counts, because a JVM also calls a lack of threads a lack of memory. */
 static const struct {
@@ -20,7 +20,7 @@ static const struct {
     enum limit limit;
 } signs[] = {
     {"OutOfMemoryError: Java heap space", LIMIT_HEAP},
-    {"OutOfMemoryError: Requested array size", LIMIT_HEAP},
+    {"OutOfMemoryError: Requested array size", LIMIT_ARRAY},
     {"bytes of direct buffer memory", LIMIT_HEAP},
     {"pthread_create failed", LIMIT_THREADS},
     {"unable to create native thread", LIMIT_THREADS},
@@ -54,6 +54,8 @@ static _Noreturn void fail(enum limit limit)
     if (limit == LIMIT_HEAP) {
         g_snprintf(why, sizeof why, "the JVM's heap of %s is full; set a larger one, such as " JVM_HEAP_VARIABLE "=%s",
                    heap, larger);
+    } else if (limit == LIMIT_ARRAY) {
+        g_strlcpy(why, "the Java code asks for a longer array than any JVM allows", sizeof why);
     } else if (limit == LIMIT_THREADS) {
         g_snprintf(why, sizeof why,
                    "the JVM cannot start a thread; raise the limit on processes and threads (ulimit -u, or a "
