@@ -125,8 +125,8 @@ static bool shows_by_waiting(const struct account *account, const struct node_se
     for (guint i = 0; i < record->sessions->len; i++) {
         const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
         if ((uint32_t)row->client < WORLD_NODES_MAX) {
-            (session_state_is_connected(row->state) ? node_set_add : node_set_remove)(&connected,
-                                                                                      (uint32_t)row->client);
+            bool is_connected = session_state_is_connected((enum session_state)row->state);
+            (is_connected ? node_set_add : node_set_remove)(&connected, (uint32_t)row->client);
         }
     }
     for (uint32_t i = node_set_next(clients, 0); asks && i != NODE_NONE; i = node_set_next(clients, i + 1)) {
