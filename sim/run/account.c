@@ -137,13 +137,14 @@ static bool shows_by_waiting(const struct account *account, const struct node_se
     return false;
 }
 
+/* A live run is about its real clients, whose user may end it before the simulated ones have begun. */
 static bool has_any_asked(const struct account *account, const struct node_set *clients, uint32_t more_than)
 {
     uint32_t node = node_set_next(clients, 0);
     while (node != NODE_NONE && account->requests[node] <= more_than) {
         node = node_set_next(clients, node + 1);
     }
-    return node != NODE_NONE || shows_by_waiting(account, clients);
+    return node != NODE_NONE || account->ensemble->world->live || shows_by_waiting(account, clients);
 }
 
 /* Recipes and scripts take their clients first. */
