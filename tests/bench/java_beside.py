@@ -63,7 +63,7 @@ def main():
             failing += sorted(old & new)
         sources = FOLDER / "java/Counter.java", FOLDER / "java/Client.java"
         subprocess.run(["javac", "--release", "17", "-d", "classes", "-cp", CURATOR, *sources], check=True)
-        compare(programs, "try", "try", "--class-path", f"classes:{CURATOR}", "Counter")
+        compare(programs, "try", "try", "--seeds=1..10", "--class-path", f"classes:{CURATOR}", "Counter")
         for seed in failing[:1]:
             compare(programs, f"shrink {seed}", "shrink", "chaos", f"--seed={seed}", "--apache", jar, "-o", "small.scn")
 
