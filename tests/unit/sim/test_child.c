@@ -10,6 +10,7 @@
 #include "sim/host/pool.h"
 #include "sim/host/scratch.h"
 #include "sim/host/status.h"
+#include "sim/plugin/exec/exec_child.h"
 #include "tests/support/test.h"
 
 #define TASKS 20U
@@ -186,6 +187,34 @@ static void check_scratch(void)
     CHECK(!g_file_test(inner, G_FILE_TEST_EXISTS) && !g_file_test(name, G_FILE_TEST_EXISTS));
 }
 
+/* Returns the sleep that one look counts for a program with so many waiting threads. */
+static int sleep_of_one_look(struct exec_child *child, int threads)
+{
+    g_autofree char *command = g_strdup_printf("/usr/bin/python3|-c|import _thread, signal\n"
+                                               "_thread.stack_size(1 << 16)\n"
+                                               "for _ in range(%d): _thread.start_new_thread(signal.pause, ())\n"
+                                               "print(flush=True)\n"
+                                               "input()",
+                                               threads);
+    child->command = (struct exec_command){
+        .words = g_strsplit(command, "|", -1), .environment = g_get_environ(), .folder = g_strdup("/")};
+    char *line;
+    size_t length;
+    CHECK(exec_child_start(child, LOAN_USUAL));
+    exec_child_begin(child, (struct exec_child_limits){.cpu_ms = G_MAXINT, .asleep_ms = G_MAXINT});
+    CHECK_INT(exec_child_receive(child, &line, &length), EXEC_CHILD_LINE);
+    exec_child_begin(child, (struct exec_child_limits){.cpu_ms = G_MAXINT, .asleep_ms = 1});
+    CHECK_INT(exec_child_receive(child, &line, &length), EXEC_CHILD_ASLEEP);
+    exec_child_stop(child, false);
+    return child->asleep_ms;
+}
+
+static void check_long_look(void)
+{
+    static struct exec_child small, large;
+    CHECK_INT(sleep_of_one_look(&large, 2000), sleep_of_one_look(&small, 0));
+}
+
 static const struct test_case cases[] = {
     {"a program's status and output come back, even if SIGCHLD was ignored", check_program},
     {"each limit has its own ending", check_limits},
@@ -194,6 +223,7 @@ static const struct test_case cases[] = {
     {"a worker that dies before its answer is read loses no task", check_late_death},
     {"an unordered pool does not wait for an earlier task", check_unordered},
     {"temporary files and folders are removed", check_scratch},
+    {"a long look at many threads counts no more sleep than a short one", check_long_look},
     {NULL, NULL},
 };
 
