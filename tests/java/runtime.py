@@ -44,7 +44,7 @@ def test_correct_programs():
     make_tree()
     names = ["Concurrency", "State", "Storage", "Sockets"]
     programs = {f"2 as {name}": f"'-Dgiven=a b' -Dreal={real} Cases " + " ".join(cases_of(name)) for name in names}
-    scenario(programs, "at 15s crash State-1 for 1s", class_path=LIBRARIES, seconds=30)
+    scenario(programs, "at 15s crash State-1 for 1s", "set readOnlyMode 1", class_path=LIBRARIES, seconds=30)
     call(0, "run", "app.scn", "--history=app.db")
     with contextlib.closing(sqlite3.connect(FOLDER / "app.db")) as history:
         passed = history.execute("SELECT count(*) FROM v_observations WHERE observation = 'passes'").fetchone()[0]
@@ -58,6 +58,7 @@ def test_same_as_a_real_jvm():
     scenario({"2 as Same": "Cases " + " ".join(cases)}, seconds=5)
     call(0, "run", "app.scn", "--history=same.db")
     shown = call(0, "show", "same.db", "--rows=5000")
+    check(shown.count("zksim: note: ThreadInfo lacks") == 2, "not one note for each copy")
     real = re.findall(" at (.*>)", jdk("java", "-cp", f"classes:{JAR}", "Cases", *cases))
     for copy in ["Same-1", "Same-2"]:
         simulated = re.findall(copy + " at (.*>)", shown)
@@ -68,7 +69,7 @@ def test_same_as_a_real_jvm():
 
 def test_direct_buffers_are_freed():
     scenario({"Buffers": "DirectBuffers"}, seconds=2)
-    call(0, "sweep", "app.scn", "--seeds=1..10", "-j1")
+    call(0, "sweep", "app.scn", "--seeds=1..10", "-j1", ZKSIM_JAVA_HEAP="2GiB")
 
 
 def test_refusals():

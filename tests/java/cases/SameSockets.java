@@ -14,6 +14,8 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import jdk.net.ExtendedSocketOptions;
 
@@ -54,6 +56,21 @@ final class SameSockets extends Answers {
                 does(() -> client.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 30)),
                 () -> client.getOption(ExtendedSocketOptions.TCP_KEEPIDLE));
         }
+    }
+
+    static void supportedOptions() throws Exception {
+        for (AutoCloseable socket : List.of(new Socket(), new ServerSocket(), new DatagramSocket(null))) {
+            printSorted((Set<?>) socket.getClass().getMethod("supportedOptions").invoke(socket));
+            socket.close();
+        }
+        for (var channel : List.of(SocketChannel.open(), ServerSocketChannel.open(), DatagramChannel.open())) {
+            printSorted(channel.supportedOptions());
+            print(does(() -> channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 30)), does(channel::close));
+        }
+    }
+
+    private static void printSorted(Set<?> options) {
+        options.stream().map(String::valueOf).sorted().forEach(name -> print(() -> name));
     }
 
     static void statesOfChannels() throws Exception {

@@ -61,6 +61,18 @@ final class Sockets {
         assert new java.io.File(folder, "version-2/log.1").length() > 0;
     }
 
+    /** Only a server with the read-only mode answers the word. */
+    static void halfCloseToServer() throws IOException {
+        for (String word : new String[] {"", "srvr"}) {
+            try (Socket socket = new Socket("server-1", 2181)) {
+                socket.setSoTimeout(1500);
+                socket.getOutputStream().write(word.getBytes());
+                socket.shutdownOutput();
+                assert socket.getInputStream().readAllBytes().length > 0 != word.isEmpty();
+            }
+        }
+    }
+
     static void ensemble() throws Exception {
         storeBytes("anywhere:1234");
     }

@@ -1,8 +1,10 @@
 package zksim.host;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Queue;
 import zksim.runtime.Connection;
 import zksim.runtime.Copy;
 import zksim.runtime.Task;
@@ -13,12 +15,17 @@ public abstract class Node extends Copy {
     /** As in sim/plugin/streams.h. */
     private static final int STREAMS_MAX = 64;
     private static final long TIMER_MILLIS_MAX = 3_600_000;
+    /** The network has no half-close. A server would close at the end of its input, and gets so long to answer. */
+    private static final long HALF_CLOSE_MILLIS = 1000;
 
     private final Conversation conversation;
     private final Connection[] streams = new Connection[STREAMS_MAX];
+    private final Queue<HalfClose> halfCloses = new ArrayDeque<>();
     private long armed = Task.NEVER;
     /** The last line of its steps, once it has ended. */
     private String ending;
+
+    private record HalfClose(Connection connection, long due) { }
 
     protected Node(Setup setup, Conversation conversation) {
         super(setup);
@@ -59,8 +66,22 @@ public abstract class Node extends Copy {
         streams[stream] = connection;
         say("{\"zk\":\"dial\",\"stream\":" + stream + ",\"server\":" + server + "}");
         connection.attach(new Connection.Peer() {
+            private long written;
+            private boolean beginsWithLetter;
+
+            /** After a four-letter word, the server closes by itself. */
+            @Override
+            public void halfClose() {
+                if (!beginsWithLetter || written < Integer.BYTES) {
+                    note("shutdownOutput() closes a connection to a server one second later");
+                    halfCloses.add(new HalfClose(connection, after(HALF_CLOSE_MILLIS)));
+                }
+            }
+
             @Override
             public void take(byte[] bytes) {
+                beginsWithLetter |= written == 0 && Character.isLetter(bytes[0]);
+                written += bytes.length;
                 say("{\"zk\":\"write\",\"stream\":" + stream + ",\"data\":" + Json.quote(bytes) + "}");
             }
 
@@ -96,6 +117,9 @@ public abstract class Node extends Copy {
             takeEvent(stream.intValue(), (String) input.get("event"), (String) input.get("data"));
         } else if ("wake".equals(input.get("timer"))) {
             armed = Task.NEVER;
+            while (!halfCloses.isEmpty() && halfCloses.element().due <= now()) {
+                cut(halfCloses.remove().connection);
+            }
         } else if (input.get("timer") instanceof String timer) {
             takeTimer(timer);
         } else {
@@ -122,7 +146,7 @@ public abstract class Node extends Copy {
         if (ending != null) {
             return ending;
         }
-        long due = nextDue();
+        long due = Math.min(nextDue(), halfCloses.isEmpty() ? Task.NEVER : halfCloses.element().due);
         if (due < armed) {
             armed = Math.min(due, now() + TIMER_MILLIS_MAX);
             say("{\"arm\":\"wake\",\"ms\":" + Math.max(0, armed - now()) + "}");

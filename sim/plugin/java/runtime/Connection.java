@@ -18,9 +18,7 @@ import java.util.Set;
 public final class Connection extends Endpoint {
     /** About what Linux buffers on its loopback interface. */
     private static final int UNREAD_BYTES_MAX = 4 << 20;
-    private static final Set<SocketOption<?>> OPTIONS = Set.of(StandardSocketOptions.SO_SNDBUF,
-        StandardSocketOptions.SO_RCVBUF, StandardSocketOptions.SO_KEEPALIVE, StandardSocketOptions.SO_REUSEADDR,
-        StandardSocketOptions.SO_LINGER, StandardSocketOptions.TCP_NODELAY, StandardSocketOptions.IP_TOS);
+    private static final Set<SocketOption<?>> OPTIONS = optionsOf("SocketChannelImpl", "defaultInetOptions");
 
     /** Null until it dials. */
     InetSocketAddress remote;
@@ -38,11 +36,13 @@ public final class Connection extends Endpoint {
     /** The peer has closed or refused it. */
     private boolean isOver;
 
-    /** The other end in zksim's network. It learns of close(), but not of shutdownOutput(). */
+    /** The other end in zksim's network. */
     public interface Peer {
         void take(byte[] bytes);
 
         void hangUp();
+
+        default void halfClose() { }
     }
 
     Connection() { }
@@ -189,6 +189,9 @@ public final class Connection extends Endpoint {
     }
 
     void shutdownOutput() {
+        if (peer != null && !isOver && !isOutputShut) {
+            peer.halfClose();
+        }
         isOutputShut = true;
         if (partner != null) {
             waiters.wakeAll();

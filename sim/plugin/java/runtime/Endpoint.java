@@ -1,5 +1,6 @@
 package zksim.runtime;
 
+import java.lang.reflect.Field;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -18,9 +19,6 @@ abstract class Endpoint {
     private static final int BUFFER_BYTES = 65_536;
     private static final int LINGER_MAX = 65_535;
     private static final int TRAFFIC_CLASS_MAX = 255;
-    /** Linux has these too, so programs set them without asking. */
-    private static final Set<String> OTHER_OPTIONS = Set.of("SO_OOBINLINE", "SO_REUSEPORT", "SO_INCOMING_NAPI_ID",
-        "TCP_KEEPIDLE", "TCP_KEEPINTERVAL", "TCP_KEEPCOUNT", "TCP_QUICKACK", "IP_DONTFRAGMENT");
 
     final Waiters waiters = new Waiters();
     /** Most are only kept. The scenario's network decides. */
@@ -33,6 +31,21 @@ abstract class Endpoint {
     abstract int readiness();
 
     abstract Set<SocketOption<?>> supportedOptions();
+
+    /** Returns the options of one of the JDK's real channels. */
+    @SuppressWarnings("unchecked")
+    static Set<SocketOption<?>> optionsOf(String channel, String fieldName) {
+        Scheduler.stepOut();
+        try {
+            Field field = Class.forName("sun.nio.ch." + channel + "$DefaultOptionsHolder").getDeclaredField(fieldName);
+            field.setAccessible(true);
+            return (Set<SocketOption<?>>) field.get(null);
+        } catch (ReflectiveOperationException problem) {
+            throw new InternalError(problem);
+        } finally {
+            Scheduler.stepIn();
+        }
+    }
 
     Ports ports() {
         return Copy.active.ports;
@@ -83,7 +96,7 @@ abstract class Endpoint {
         if (name.name().contains("MULTICAST") && this instanceof UdpSocket) {
             throw Refusals.refuse("multicast");
         }
-        if (!OTHER_OPTIONS.contains(name.name()) && !supportedOptions().contains(name)) {
+        if (name != StandardSocketOptions.IP_TOS && !supportedOptions().contains(name)) {
             throw new UnsupportedOperationException("'" + name + "' not supported");
         }
     }

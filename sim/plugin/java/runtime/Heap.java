@@ -23,6 +23,7 @@ import zksim.runtime.Hook.Replaces;
  * each run.
  */
 public final class Heap {
+    /** It ignores ZKSIM_JAVA_HEAP, so that a seed gives the same run with any heap that is large enough. */
     private static final long MEMORY_BYTES = 1L << 30;
     private static final long DIRECT_BYTES_PER_COLLECTION = 64L << 20;
     private static final int FUTILE_WAITS_MAX = 100;
@@ -168,5 +169,11 @@ public final class Heap {
     @Redirects(value = "java.lang.Runtime.freeMemory", inJdk = false)
     public static long freeMemory(Runtime runtime) {
         return MEMORY_BYTES / 2;
+    }
+
+    @Replaces("sun.management.MemoryImpl.getHeapMemoryUsage")
+    public static Object usage(Object bean) {
+        return Reflection.constructFrom("java.lang.management.MemoryUsage", MEMORY_BYTES,
+            MEMORY_BYTES - freeMemory(null), MEMORY_BYTES, MEMORY_BYTES);
     }
 }

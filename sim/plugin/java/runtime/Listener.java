@@ -11,8 +11,7 @@ import java.util.Set;
 
 /** A listening socket. */
 final class Listener extends Endpoint {
-    private static final Set<SocketOption<?>> OPTIONS =
-        Set.of(StandardSocketOptions.SO_RCVBUF, StandardSocketOptions.SO_REUSEADDR, StandardSocketOptions.IP_TOS);
+    private static final Set<SocketOption<?>> OPTIONS = optionsOf("ServerSocketChannelImpl", "defaultInetOptions");
 
     private final Queue<Connection> backlog = new ArrayDeque<>();
 

@@ -1,7 +1,10 @@
 package zksim.runtime;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * The monitors that the threads of one copy hold or wait for.
@@ -71,6 +74,16 @@ final class Monitors {
         if (depth == 0 || entered[depth - 1] != object) {
             required(task, object).signal(task.copy, wakesAll);
         }
+    }
+
+    /** Returns the objects whose Monitor passes the test. */
+    List<Object> select(Predicate<Monitor> test) {
+        return IntStream.range(0, count).filter(i -> test.test(inflated[i])).mapToObj(i -> objects[i]).toList();
+    }
+
+    Task ownerOf(Object object) {
+        int index = indexOf(object);
+        return index < 0 ? null : inflated[index].owner();
     }
 
     private int indexOf(Object object) {

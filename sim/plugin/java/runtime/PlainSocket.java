@@ -13,6 +13,7 @@ import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import sun.net.PlatformSocketImpl;
 
@@ -195,7 +196,10 @@ final class PlainSocket extends SocketImpl implements PlatformSocketImpl {
 
     @Override
     protected Set<SocketOption<?>> supportedOptions() {
-        return endpoint.supportedOptions();
+        Set<SocketOption<?>> options = new LinkedHashSet<>(endpoint.supportedOptions());
+        options.removeIf(option -> "SO_OOBINLINE".equals(option.name())); // only channels list it
+        options.add(StandardSocketOptions.IP_TOS);
+        return options;
     }
 
     private static SocketOption<?> nameOf(int option) throws SocketException {

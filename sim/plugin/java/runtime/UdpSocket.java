@@ -7,7 +7,6 @@ import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.net.SocketException;
 import java.net.SocketOption;
-import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayDeque;
@@ -19,9 +18,7 @@ final class UdpSocket extends Endpoint {
     private static final int DATAGRAM_BYTES_MAX = 65_507;
     /** About what Linux keeps of small datagrams. It drops the rest. */
     private static final int QUEUED_MAX = 256;
-    private static final Set<SocketOption<?>> OPTIONS = Set.of(StandardSocketOptions.SO_SNDBUF,
-        StandardSocketOptions.SO_RCVBUF, StandardSocketOptions.SO_REUSEADDR, StandardSocketOptions.SO_BROADCAST,
-        StandardSocketOptions.IP_TOS);
+    private static final Set<SocketOption<?>> OPTIONS = optionsOf("DatagramChannelImpl", "defaultOptions");
 
     /** Null unless it is connected. */
     InetSocketAddress remote;
