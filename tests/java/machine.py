@@ -11,6 +11,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import zipfile
 from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
@@ -180,6 +181,14 @@ def test_limits_on_memory_and_threads():
         has(call(3, *run, LD_PRELOAD=str(FOLDER.parent / "few.so")), "cannot start a thread", "ulimit -u")
 
 
+def test_limit_on_open_files():
+    for count in 8, 16, 24:
+        for run in ("run", one_server(), APACHE), ("run", needy("connection")):
+            done = subprocess.run(["sh", "-c", f'ulimit -n {count}; exec "$@"', "sh", ZKSIM, *run], cwd=FOLDER,
+                                  capture_output=True, text=True, check=False)
+            check(done.returncode == 3 and "ulimit -n" in done.stderr, str(done))
+
+
 def test_full_disk():
     command = Command("run", one_server(), APACHE, limit=(resource.RLIMIT_FSIZE, 1000), XDG_CACHE_HOME="full")
     has(command.ends(3), "File too large", "set XDG_CACHE_HOME")
@@ -191,14 +200,25 @@ def test_damaged_cache_with_an_odd_path_and_foreign_options():
     usual = Command(*run)
     digest = re.search(r"(?m)^digest \w+", usual.ends(0))[0]
     results = Path(re.search(r"java.base=([^\0]*)/java.base", *usual.seen.values())[1])
-    odd = "a b:c,d=%20é日本"
+    odd = "a b:c,d=%20é日本\U0001f600"
     damaged = shutil.copytree(results, FOLDER / odd / "zksim" / results.name) / "java.base/zksim/runtime/Task.class"
     damaged.write_bytes(bytes(damaged.stat().st_size))
     names = "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "JDK_JAVAC_OPTIONS", "_JAVA_LAUNCHER_DEBUG"
     has(call(0, *run, XDG_CACHE_HOME=odd, **dict.fromkeys(names, "--unknown")), digest)
-    has(call(2, "run", "one.scn", APACHE, XDG_CACHE_HOME="\U0001f600"), "set XDG_CACHE_HOME to another folder")
+    has(call(2, "run", "one.scn", APACHE, XDG_CACHE_HOME="\udcff"), "set XDG_CACHE_HOME to another folder")
     if IS_SLOWEST:
         call(0, "run", needy("connection"), XDG_CACHE_HOME=odd)
+
+
+def test_asm_without_its_other_parts():
+    for source in Path(TOP, "sim/plugin/java").rglob("*.java"):
+        check("asm.commons" not in source.read_text(), f"{source} needs asm-commons")
+    if IS_SLOWEST:
+        with zipfile.ZipFile(jars("asm-all")) as whole, zipfile.ZipFile(FOLDER / "asm.jar", "w") as part:
+            for name in whole.namelist():
+                if "/commons/" not in name:
+                    part.writestr(name, whole.read(name))
+        call(0, "run", needy("connection"), ZKSIM_ASM="asm.jar", XDG_CACHE_HOME="a:b")
 
 
 def test_old_java():

@@ -72,9 +72,16 @@ def test_direct_buffers_are_freed():
     call(0, "sweep", "app.scn", "--seeds=1..10", "-j1", ZKSIM_JAVA_HEAP="2GiB")
 
 
+def test_huge_arrays_stopped_threads_and_waits_for_the_collector():
+    scenario({"4 as Drastic": "Drastic"}, seconds=5)
+    call(0, "run", "app.scn", "--history=drastic.db")
+    shown = call(0, "show", "drastic.db", "--rows=5000")
+    check(shown.count("all is done") == shown.count("waits for the garbage collector") == 4, shown)
+
+
 def test_refusals():
     for kind, what in {"socket": "a connection to localhost:9", "udp": "UDP to server-1:9", "process": "other processes", "link": "this change to a file",
-                       "device": "the device /dev/urandom", "asynchronous": "this way to write made", "collector": "the garbage collector",
+                       "device": "the device /dev/urandom", "asynchronous": "this way to write made",
                        "blocks": r"this wait in java.lang.StringBuffer.append\(\)"}.items():
         refuses(r"Refused.java:\d+: zksim does not simulate " + what, "-cp", "classes", "Refused", kind)
     check(not os.path.lexists(FOLDER / "made"), "a copy has reached the real disk")

@@ -11,7 +11,7 @@ exempt=(
     checker/passes/rules/queries.c sim/scenario/zoo_cfg_keys.c
     # These read another program's words.
     sim/cmd/cli/command.c sim/cmd/main.c sim/cmd/try/try_report.c sim/plugin/c/compiler.c
-    sim/plugin/exec/jdk.c sim/plugin/program.c sim/run/operator.c
+    sim/plugin/exec/jdk.c sim/plugin/exec/jvm_limits.c sim/plugin/program.c sim/run/operator.c
     # The answer to `ctl state` is an interface: the host may be of another release.
     sim/cmd/live/ctl_reconfig.c
     # These only shorten or extend a message, and decide no result.  Add none.

@@ -11,6 +11,7 @@
 
 #define MIB (INT64_C(1) << 20)
 #define GIB (INT64_C(1) << 30)
+#define FEW_FILES 1024
 
 enum limit { LIMIT_HEAP, LIMIT_ARRAY, LIMIT_THREADS, LIMIT_MEMORY, LIMIT_FILES };
 
@@ -78,6 +79,13 @@ void jvm_limits_check(const char *words)
         if (strstr(words, signs[i].words) != NULL) {
             fail(signs[i].limit);
         }
+    }
+    /* A JVM does not say why it cannot open the host's classes.  It raises its soft limit itself. */
+    bool lacks_host =
+        strstr(words, "initialization of boot layer") != NULL || strstr(words, "NoClassDefFoundError: zksim/") != NULL;
+    struct rlimit files;
+    if (lacks_host && getrlimit(RLIMIT_NOFILE, &files) == 0 && files.rlim_max < FEW_FILES) {
+        fail(LIMIT_FILES);
     }
 }
 

@@ -1,4 +1,3 @@
-import java.lang.ref.ReferenceQueue;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -24,7 +23,6 @@ final class Refused {
         return switch (kind) {
             case "socket" -> new Socket("localhost", 9);
             case "udp" -> DatagramChannel.open().send(ByteBuffer.allocate(1), new InetSocketAddress("server-1", 9));
-            case "collector" -> awaitCollector();
             case "process" -> new ProcessBuilder("touch", "made").start();
             case "device" -> Files.newInputStream(Path.of("/dev/urandom")).read();
             case "link" -> Files.createSymbolicLink(Path.of("made"), Path.of("classes"));
@@ -32,11 +30,6 @@ final class Refused {
                 AsynchronousFileChannel.open(Path.of("made"), StandardOpenOption.WRITE, StandardOpenOption.CREATE);
             default -> blockInsideTheJdk();
         };
-    }
-
-    private static Object awaitCollector() throws InterruptedException {
-        System.gc();
-        return new ReferenceQueue<>().remove();
     }
 
     /** StringBuffer keeps its real monitor while it calls toString(). */

@@ -126,7 +126,7 @@ public final class Heap {
         Reference<?> reference = queue.poll();
         while (reference == null && Copy.active.now() < due) {
             Scheduler.current.throwIfInterrupted();
-            Copy.active.heap.refuseWaitForCollector(due);
+            Copy.active.heap.noteWaitForCollector(due);
             Copy.active.heap.queueReaders.await(due);
             reference = queue.poll();
         }
@@ -134,11 +134,11 @@ public final class Heap {
     }
 
     /** A thread that asks for a collection and insists on its result would hang. A daemon may wait for ever. */
-    private void refuseWaitForCollector(long due) {
+    private void noteWaitForCollector(long due) {
         if (collector == Scheduler.current && !collector.thread.isDaemon()) {
             collector = null;
             if (due == Task.NEVER || ++futileWaits == FUTILE_WAITS_MAX) {
-                throw Copy.active.refuse("the garbage collector", "do not wait until it clears a reference");
+                Copy.active.note("a thread waits for the garbage collector, which clears no reference here");
             }
         }
     }

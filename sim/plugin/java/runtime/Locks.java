@@ -99,6 +99,7 @@ public final class Locks {
             task.isParked = false;
         }
         task.hasPermit = false;
+        task.throwIfStopped();
     }
 
     @Redirects("jdk.internal.misc.Unsafe.unpark")

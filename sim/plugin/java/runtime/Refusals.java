@@ -90,19 +90,6 @@ public final class Refusals {
         throw refuse("calls of native code");
     }
 
-    /** Later JDKs throw an exception instead. */
-    @Redirects("java.lang.Thread.stop0?")
-    public static void stop(Thread thread, Object error) {
-        suspend(thread);
-    }
-
-    @Redirects("java.lang.Thread.suspend0?")
-    public static void suspend(Thread thread) {
-        if (!Task.of(thread).hasEnded) {
-            throw Copy.active.refuse("Thread.stop() and Thread.suspend()", "use interrupt()");
-        }
-    }
-
     /** All copies would share the list of drivers. */
     @Redirects(value = "java.sql.DriverManager.registerDriver?", inJdk = false)
     public static void register(Object driver) {

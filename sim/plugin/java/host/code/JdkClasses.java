@@ -4,11 +4,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.tree.ClassNode;
 
 /** Says how much of the simulation each class of the JDK sees. */
 final class JdkClasses {
     /** The JDK's sockets for channels get the simulated channels, and so check arguments and states as they do. */
-    static final Map<String, String> CHANNELS = Map.of(
+    private static final Map<String, String> CHANNELS = Map.of(
         "sun/nio/ch/SocketChannelImpl", Bytecode.RUNTIME + "StreamChannel",
         "sun/nio/ch/ServerSocketChannelImpl", Bytecode.RUNTIME + "ListeningChannel",
         "sun/nio/ch/DatagramChannelImpl", Bytecode.RUNTIME + "UdpChannel");
@@ -37,6 +38,9 @@ final class JdkClasses {
         + "|java/time/Clock.*|java/io/(Print|Buffered|Piped|RandomAccessFile|Reader|Writer).*"
         + "|sun/nio/cs/Stream(De|En)coder|java/net/SocksSocketImpl"
         + "|java/nio/channels/(Channels.*|Selector|spi/AbstractSelectableChannel)|sun/nio/ch/Channel(In|Out)putStream");
+    /** Like the simulated classes, these make arrays of a length that the program chooses. */
+    private static final Pattern ALLOCATORS = Pattern.compile("java/lang/(String|StringUTF16|AbstractStringBuilder)"
+        + "|java/nio/Heap.*Buffer|java/io/(ByteArrayOutputStream|CharArrayWriter)");
     private static final int METHOD_REFERENCE = 10;
 
     private JdkClasses() { }
@@ -55,6 +59,31 @@ final class JdkClasses {
 
     static boolean isAdaptor(String name) {
         return ADAPTORS.matcher(name).matches();
+    }
+
+    static boolean allocates(String name) {
+        return isSimulated(name) || ALLOCATORS.matcher(name).matches();
+    }
+
+    /** It avoids ClassRemapper, because the jar in ZKSIM_ASM may lack asm-commons. */
+    static ClassNode readAdaptor(byte[] original) {
+        ClassNode node = new ClassNode();
+        Bytecode.reader(original, bytes -> new ClassReader(bytes) {
+            @Override
+            public String readUTF8(int offset, char[] buffer) {
+                String text = super.readUTF8(offset, buffer);
+                return text == null ? null : renameChannels(text);
+            }
+        }).accept(node, 0);
+        return node;
+    }
+
+    private static String renameChannels(String nameOrDescriptor) {
+        String text = CHANNELS.getOrDefault(nameOrDescriptor, nameOrDescriptor);
+        for (Map.Entry<String, String> channel : CHANNELS.entrySet()) {
+            text = text.replace(channel.getKey() + ";", channel.getValue() + ";");
+        }
+        return text;
     }
 
     static boolean isAlwaysRedirected(String owner, String method) {

@@ -60,6 +60,7 @@ final class Rewriter extends Bytecode {
 
     private void rewrite(ClassNode node, MethodNode method, boolean hasStatics) {
         dropFinalizer(method);
+        checkArrays(method);
         for (AbstractInsnNode instruction : method.instructions.toArray()) {
             if (instruction instanceof FieldInsnNode access) {
                 rewriteAccess(method.instructions, access);

@@ -65,6 +65,9 @@ final class Failures {
      * which judges for itself, and after a connection error of an inspected program, so that worse failures can follow.
      */
     void noteEnd(Throwable error) {
+        if (Scheduler.current().wasStoppedWith(error)) {
+            return;
+        }
         refuseIfNotRunnable(error);
         Throwable lost = causesOf(error).stream().filter(cause -> CONNECTION_ERRORS.contains(nameOf(cause)))
             .findFirst().orElse(null);
