@@ -155,7 +155,8 @@
     X(AC_CONFORMANCE, "ac-conformance", APPLICATIONS, SITES, NOBODY, HOOK_EXPIRY, BUILT_IN, 0,                         \
       "a site answers, waits and decides as its commit protocol prescribes",                                           \
       "Bernstein, Hadzilacos, Goodman (1987), sections 7.4 and 7.5", NULL)                                             \
-    X(QUORUM_AVAILABLE, "quorum-available", SERVERS, WAITS, CLIENTS, HOOK_NEWLEADER | HOOK_SYNC, BUILT_IN, 0,          \
+    X(QUORUM_AVAILABLE, "quorum-available", SERVERS, WAITS, CLIENTS, HOOK_NEWLEADER | HOOK_SYNC | HOOK_STALL,          \
+      BUILT_IN, 0,                                                                                                     \
       "a quorum that is up and connected elects a leader and answers the clients that reach it, within a time limit",  \
       "ZooKeeper (ATC 2010), section 2.3, liveness", "Clients could wait in vain although enough servers work.")
 

@@ -7,6 +7,7 @@
 #include "protocol/base/hash.h"
 #include "protocol/wire/op.h"
 #include "protocol/wire/packet.h"
+#include "sim/record/remark.h"
 #include "sim/world/fault.h"
 
 /* So long after its last write, a power loss may still take a file's bytes; see sim/world/file_system.h. */
@@ -378,6 +379,19 @@ static void stale_child_count(struct marking *at, const struct server *server, c
     }
 }
 
+static void zk_4537(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    (void)server;
+    if (row->type != OBSERVE_REQUEST_STALLED) {
+        return;
+    }
+    g_autoptr(GString) where =
+        remark_find(at->history->record, (guint)(row - observation_at(at->history, 0)), REMARK_WHERE);
+    if (where != NULL && g_str_equal(where->str, "queued for CommitProcessor.run")) {
+        mark(at, fails(HARMS_STEP, PRECEDENCE_RISK, row, "request-stalled"), row, NULL);
+    }
+}
+
 /* If several explain a finding by the same observation, the last one is named. */
 static const struct {
     enum known_bug bug;
@@ -406,6 +420,7 @@ static const struct {
     {BUG_PENDING_CONFIG, pending_config},
     {BUG_REPLACED_CONTAINER, replaced_container},
     {BUG_STALE_CHILD_COUNT, stale_child_count},
+    {BUG_ZK_4537, zk_4537},
 };
 G_STATIC_ASSERT(ARRAY_LENGTH(bugs) == KNOWN_BUG_COUNT);
 

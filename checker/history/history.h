@@ -345,6 +345,7 @@ void pass_truncations(struct history *history); /* committed-never-truncated, of
 void pass_progress(struct history *history);    /* available-after-heal, of clients */
 void pass_livelock(struct history *history);    /* available-after-heal, of a run that came to no end */
 void pass_exits(struct history *history);       /* available-after-heal, of servers that end themselves */
+void pass_stalls(struct history *history);      /* deadlocks and stalled requests of Apache's servers */
 void pass_causes(struct history *history);      /* available-after-heal, of those who are thrown out */
 void pass_rejoin(struct history *history);      /* available-after-heal, of servers */
 void pass_votes(struct history *history);       /* available-after-heal, of elections */

@@ -20,6 +20,8 @@ static unsigned hook_of(int64_t observation)
         return HOOK_SNAPSHOT;
     case OBSERVE_INVENTORY:
         return HOOK_INVENTORY;
+    case OBSERVE_REQUEST_STALLED:
+        return HOOK_STALL;
     case OBSERVE_SESSION_ATTACHED:
         return HOOK_NONE; /* only stories and triggers use it */
     default:

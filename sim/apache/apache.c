@@ -38,6 +38,7 @@ struct apache {
     instant_ns deadline;
     int ports; /* on which it listens */
     bool has_delayed_threads, has_recovered, tells_membership;
+    struct apache_waits waits;
     struct streams streams[2]; /* accepted and dialled */
 };
 
@@ -242,6 +243,10 @@ static void take(struct apache *self, const struct jvm_item *item, struct output
     case JVM_OBSERVE:
         observe(self, item, outputs);
         break;
+    case JVM_WAITS:
+        self->waits.activity = (enum apache_activity)item->first;
+        self->waits.request = item->second;
+        break;
     case JVM_LOG:
         *outputs_add(outputs, OUTPUT_LOG) = (struct output){OUTPUT_LOG, .log = {keep(outputs, item->text), true}};
         break;
@@ -363,12 +368,22 @@ static void step(struct node *node, const struct input *input, struct outputs *o
     *jvm_held(self->number) = apache_has_problem() ? 0 : self->digest;
 }
 
-struct apache_tree apache_tree(struct node *node, struct arena *arena)
+struct apache_waits *apache_waits(struct node *node)
+{
+    return &((struct apache *)node)->waits;
+}
+
+struct jute_reader apache_ask(struct node *node, enum jvm_input question)
 {
     struct apache *self = (struct apache *)node;
     restore(self);
-    struct jute_reader answer =
-        jvm_ask(jvm_end(jvm_begin(&(struct jvm_head){.input = JVM_TREE, .server = self->number})));
+    return jvm_ask(jvm_end(jvm_begin(&(struct jvm_head){.input = question, .server = self->number})));
+}
+
+struct apache_tree apache_tree(struct node *node, struct arena *arena)
+{
+    struct apache *self = (struct apache *)node;
+    struct jute_reader answer = apache_ask(node, JVM_TREE);
     struct jvm_item item;
     if (!jvm_next(&answer, &item)) {
         return (struct apache_tree){0};

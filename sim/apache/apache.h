@@ -17,6 +17,26 @@ struct tree;
 /* `config` is a struct server_config, whose jar has been opened. */
 struct node *apache_create(struct arena *arena, const void *config);
 
+/* Stalls.java has the same list. */
+enum apache_activity {
+    APACHE_BUSY,    /* a thread is held, delayed or at the disk, or the server starts or ends a role */
+    APACHE_RESTING, /* only a message or a timer can wake a thread */
+    APACHE_DEADLOCKED,
+};
+
+struct apache_waits {
+    enum apache_activity activity;
+    int64_t request;          /* the oldest open one, counted from 1; 0: none */
+    int64_t recorded_request; /* stalls.c records each failure once */
+    bool has_recorded_deadlock;
+};
+
+/* As of its last step. */
+struct apache_waits *apache_waits(struct node *node);
+
+/* Asks between two steps, which changes nothing.  The answer is as that of jvm_ask(). */
+struct jute_reader apache_ask(struct node *node, enum jvm_input question);
+
 struct apache_tree {
     struct tree *tree; /* NULL if it has none now */
     uint64_t watches;

@@ -20,6 +20,7 @@ enum jvm_input {
     JVM_OPEN,    /* rest: the path; the result has the release, the jar's file and its hash */
     JVM_CHANGES, /* rest: two paths; a result for each struct changed_line, with its members in their order */
     JVM_TREE, /* the result has the last zxid, the number of watches, and the tree as in a SNAP; none: it has no tree now */
+    JVM_STALL, /* the results say why nothing happens (stalls.c); none: a timer is under way */
     /* steps, whose result has the next deadline in ms, and how many threads wait for JVM_TASK */
     JVM_BOOT,     /* subject: 1 for a log; rest: the path, properties, servers {id, name}, files {name, bytes, size} */
     JVM_ACCEPTED, /* subject, also of the next three: the connection; rest: the other's address, the port */
@@ -46,6 +47,7 @@ enum jvm_output {
     JVM_NO_ROOM,
     JVM_OBSERVE,    /* its type; bytes: its values; text: what a value is made from */
     JVM_UNFIT_HOOK, /* the type of observation; text: the hook, and why */
+    JVM_WAITS,      /* after a step: enum apache_activity; the number of its oldest open request, or 0 */
     JVM_LOG,
     JVM_EXIT,    /* the status; text: the last exception */
     JVM_PROBLEM, /* text: why the simulation cannot go on */

@@ -48,7 +48,8 @@
     X(BUG_REPLACED_CONTAINER, "replaced-container", FLAW_COUNT,                                                        \
       "a leader deletes an ordinary znode that has taken a container's place")                                         \
     X(BUG_STALE_CHILD_COUNT, "stale-child-count", FLAW_COUNT,                                                          \
-      "a leader counts the ephemeral children that a close before the request deletes")
+      "a leader counts the ephemeral children that a close before the request deletes")                                \
+    X(BUG_ZK_4537, "zk-4537", FLAW_ZK_4537, "the commit processor goes to sleep although work has just arrived")
 
 #define MEMBER(member, ...) member,
 enum known_bug { KNOWN_BUGS(MEMBER) KNOWN_BUG_COUNT };

@@ -124,6 +124,9 @@ static const struct {
     [OBSERVE_UNFIT_HOOK] = {OBSERVATION_BOOKKEEPING, "a hook does not fit the jar of Apache's server"},
     [OBSERVE_SNAPSHOT_EMPTIED] = {OBSERVATION_EVENT, "a server empties the file of a snapshot, to write it again"},
     [OBSERVE_RENAME_LOST] = {OBSERVATION_EVENT, "a power loss takes back the rename of a file"},
+    [OBSERVE_DEADLOCKED] = {OBSERVATION_EVENT, "threads of Apache's server wait for each other in a cycle"},
+    [OBSERVE_REQUEST_STALLED] = {OBSERVATION_EVENT,
+                                 "nothing is under way that could answer a request to Apache's server"},
 };
 
 enum observation_class observation_class(enum observation_type type)

@@ -310,8 +310,9 @@ struct world {
     void *message_watcher_self;
     world_disk_watcher *disk_watcher; /* NULL: nobody watches */
     void *disk_watcher_self;
-    node_creator *create_apache;          /* for a server whose configuration names a jar */
-    world_strike_watcher *strike_watcher; /* NULL: nobody watches */
+    node_creator *create_apache;                 /* for a server whose configuration names a jar */
+    void (*inspect_apache)(struct world *world); /* after each step of such a server; it only records */
+    world_strike_watcher *strike_watcher;        /* NULL: nobody watches */
     void *strike_watcher_self;
     world_step_watcher *before_step, *after_step; /* NULL: nobody watches */
     void *step_watcher_self;

@@ -22,11 +22,13 @@ final class Wire {
     private final OutputStream out = new FileOutputStream(FileDescriptor.out);
     private ByteBuffer answer = ByteBuffer.allocate(BUFFER_BYTES).position(Integer.BYTES);
 
-    enum Input { OPEN, CHANGES, TREE, BOOT, ACCEPTED, CONNECTED, RECEIVED, DISCONNECTED, DEADLINE, TASK, SYNCED }
+    enum Input {
+        OPEN, CHANGES, TREE, STALL, BOOT, ACCEPTED, CONNECTED, RECEIVED, DISCONNECTED, DEADLINE, TASK, SYNCED
+    }
 
     enum Output {
-        DIAL, CLOSE, SEND, LISTEN, CREATE, APPEND, RESIZE, SYNC, RENAME, DELETE, NO_ROOM, OBSERVE, UNFIT_HOOK, LOG,
-        EXIT, PROBLEM, RESULT
+        DIAL, CLOSE, SEND, LISTEN, CREATE, APPEND, RESIZE, SYNC, RENAME, DELETE, NO_ROOM, OBSERVE, UNFIT_HOOK, WAITS,
+        LOG, EXIT, PROBLEM, RESULT
     }
 
     /** What each request has. `rest` follows. */
