@@ -274,7 +274,11 @@
     X(OBSERVE_DEADLOCKED, "deadlocked", "threads", deadlocked, (threads))                                              \
     /* nothing is under way that could answer this request to Apache's server; remarks say where it is */              \
     X(OBSERVE_REQUEST_STALLED, "request-stalled", "node of the client, xid, opcode", request_stalled,                  \
-      (client, xid, opcode))
+      (client, xid, opcode))                                                                                           \
+    /* what Apache's server could restart from does not give its live state (sim/record/restores.h) */                 \
+    X(OBSERVE_BAD_RESTORE, "bad-restore",                                                                              \
+      "zxid of the snapshot, hash of the text, zxid compared, source, signs (mask)", bad_restore,                      \
+      (snapshot, text, zxid, source, signs))
 
 /* X(member, fields): for code that handles several types with the same leading fields.  observation.c lists the types
  * of each view, and asserts that they have those fields. */

@@ -341,6 +341,7 @@ void pass_promises(struct history *history);    /* one-leader-per-epoch, of prom
 void pass_epochs(struct history *history);      /* the same, of the quorums that a new leader needs */
 void pass_reconfigs(struct history *history);   /* the same, of the quorums that a reconfiguration needs */
 void pass_disks(struct history *history);       /* replica-agreement, of what servers would recover */
+void pass_restores(struct history *history);    /* durable-server-state, of what Apache's server would load */
 void pass_truncations(struct history *history); /* committed-never-truncated, of what leaders ask for */
 void pass_progress(struct history *history);    /* available-after-heal, of clients */
 void pass_livelock(struct history *history);    /* available-after-heal, of a run that came to no end */

@@ -127,6 +127,7 @@ static const struct {
     [OBSERVE_DEADLOCKED] = {OBSERVATION_EVENT, "threads of Apache's server wait for each other in a cycle"},
     [OBSERVE_REQUEST_STALLED] = {OBSERVATION_EVENT,
                                  "nothing is under way that could answer a request to Apache's server"},
+    [OBSERVE_BAD_RESTORE] = {OBSERVATION_EVENT, "a snapshot and the logs do not give a server's live state"},
 };
 
 enum observation_class observation_class(enum observation_type type)
