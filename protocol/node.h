@@ -79,8 +79,9 @@ struct input {
         struct {
             struct disk_image disk; /* empty for clients */
             uint64_t seed;
-            server_id_t server; /* its number, whichever id it uses */
-            bool keeps_log;     /* the record has room for OUTPUT_LOG */
+            server_id_t server;               /* its number, whichever id it uses */
+            bool keeps_log;                   /* the record has room for OUTPUT_LOG */
+            const struct thread_holds *holds; /* of Apache's server; the host keeps them up to date */
         } boot;
         struct {
             conn_id conn;

@@ -57,6 +57,9 @@ _Static_assert(ANY_REGISTER(wrote) && ANY_REGISTER(read_begun) && ANY_REGISTER(r
 #define ANY_WORK(member) (SAME(any_work, member, work))
 _Static_assert(ANY_WORK(data_work) && ANY_WORK(init_limit_missed), "any_work");
 
+#define ANY_HELD(member) (SAME(any_held_thread, member, ms) && SAME(any_held_thread, member, fault))
+_Static_assert(ANY_HELD(thread_held) && ANY_HELD(thread_held_back), "any_held_thread");
+
 _Static_assert(SAME(longer_wait, remark, about) && SAME(longer_wait, remark, part), "longer_wait");
 
 #define NAME(type, name, values, ...) [type] = name,

@@ -278,7 +278,10 @@
     /* what Apache's server could restart from does not give its live state (sim/record/restores.h) */                 \
     X(OBSERVE_BAD_RESTORE, "bad-restore",                                                                              \
       "zxid of the snapshot, hash of the text, zxid compared, source, signs (mask)", bad_restore,                      \
-      (snapshot, text, zxid, source, signs))
+      (snapshot, text, zxid, source, signs))                                                                           \
+    /* a thread of Apache's server stops; the fault counts from 0 among the holds in force there */                    \
+    X(OBSERVE_THREAD_HELD, "thread-held", "ms at most, fault, line", thread_held, (ms, fault, line))                   \
+    X(OBSERVE_THREAD_HELD_BACK, "thread-held-back", "ms at most, fault", thread_held_back, (ms, fault))
 
 /* X(member, fields): for code that handles several types with the same leading fields.  observation.c lists the types
  * of each view, and asserts that they have those fields. */
@@ -292,6 +295,7 @@
     X(any_barrier, (group, round, processes))               /* of the four steps through a barrier */                  \
     X(any_register, (group, number))                        /* of a write or a read */                                 \
     X(any_work, (work))                                     /* on a server's data */                                   \
+    X(any_held_thread, (ms, fault))                         /* held or held back */                                    \
     X(longer_wait, (about, part, is_server, percent))       /* a remark of that part (sim/record/remark.h) */
 
 #define MEMBER(member, ...) member,

@@ -189,6 +189,7 @@ static void add_fault_value(GString *text, enum fault_unit unit, int64_t value)
         break;
     case FAULT_UNIT_NONE:
     case FAULT_UNIT_CHANGES:
+    case FAULT_UNIT_HOLD:
     case FAULT_UNIT_DATAGRAM: /* the datagram's own row shows when it arrives */
         break;
     }
@@ -203,6 +204,10 @@ static char *describe_effect(const struct record *record, const struct fault_row
     g_string_append(text, fault->b.length > 0 ? " |" : "");
     add_names(text, record, fault->b);
     add_fault_value(text, info->unit, fault->value);
+    if (fault_is_of_threads(fault->kind)) {
+        g_autofree char *hold = record_copy(record, fault->argument);
+        g_string_append_printf(text, " %s", fault->is_end ? "0" : hold);
+    }
     return shorten_rows(text->str);
 }
 

@@ -55,6 +55,7 @@ struct client_config {
     size_t server_count;
     uint32_t session_timeout_ms; /* asked for */
     uint32_t packet_octets_max;  /* jute.maxbuffer */
+    uint32_t pause_ms_max;       /* between two attempts to connect; 0: as in Apache's client */
     bool connect_at_boot;        /* false: wait for OP_CREATE_SESSION */
     bool can_be_read_only;       /* canBeReadOnly: content with a server that serves reads only */
     bool keeps_order;            /* The client tries its servers in the given order. */

@@ -240,6 +240,9 @@ static void pause(struct client *client, const struct client_step *step)
     if (client->was_up_once) {
         pause_ms += random_below(&client->pauses, PAUSE_DRAWN_MS_MAX);
     }
+    if (client->config.pause_ms_max != 0 && pause_ms > client->config.pause_ms_max) {
+        pause_ms = client->config.pause_ms_max;
+    }
     client->link = LINK_PAUSE;
     client->pause_end = step->now + pause_ms * NS_PER_MS;
 }

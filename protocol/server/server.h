@@ -63,6 +63,7 @@ struct server_config {
     bool log_unforced;           /* forceSync=no */
     bool observer_skips_log;     /* syncEnabled=false */
     bool leader_refuses;         /* leaderServes=no */
+    bool never_preempts;         /* of Apache's server: its threads run until they wait */
     char super_digest[64];       /* superDigest, "user:hash": whose password opens everything; empty: nobody's */
     uint32_t schemes;            /* of identities that ACLs may name: bits of pipeline/scheme.h */
     uint32_t required_schemes;   /* enforce.auth.schemes: clients need an identity of one of them; 0: they need none */

@@ -13,6 +13,7 @@
 #include "sim/world/cutter.h"
 #include "sim/world/file.h"
 #include "sim/world/grow.h"
+#include "sim/world/thread_hold.h"
 #include "sim/world/world_apache.h"
 
 #define RESERVE_OCTETS (UINT64_C(1) << 28)
@@ -36,6 +37,9 @@ struct apache {
     struct file requests;
     uint64_t digest; /* of them */
     instant_ns deadline;
+    const struct thread_holds *holds;
+    uint64_t told_changes; /* of the holds */
+    bool has_held_thread;
     int ports; /* on which it listens */
     bool has_delayed_threads, has_recovered, tells_membership;
     struct apache_waits waits;
@@ -257,7 +261,8 @@ static void take(struct apache *self, const struct jvm_item *item, struct output
         break;
     case JVM_RESULT:
         self->deadline = item->first == INT64_MAX ? INSTANT_NEVER : (instant_ns)item->first * NS_PER_MS;
-        self->has_delayed_threads = item->second > 0;
+        self->has_delayed_threads = (item->second & 1) != 0;
+        self->has_held_thread = (item->second & 2) != 0;
         break;
     }
 }
@@ -280,12 +285,25 @@ static void restore(struct apache *self)
     *jvm_held(self->number) = apache_has_problem() ? 0 : self->digest;
 }
 
-static GByteArray *begin_request(const struct apache *self, const struct input *input, enum jvm_input kind,
-                                 uint32_t subject)
+static char *text_of_holds(const struct thread_holds *holds)
+{
+    GString *text = g_string_new(NULL);
+    for (uint32_t i = 0; i < holds->count; i++) {
+        const struct thread_hold *hold = thread_hold_of(holds->items[i].value);
+        g_string_append_printf(text, "%s %s %u %u %u\n", fault_info(holds->items[i].kind)->name, hold->place, hold->ms,
+                               hold->chance_ppm, hold->depth);
+    }
+    return g_string_free(text, FALSE);
+}
+
+static GByteArray *begin_request(struct apache *self, const struct input *input, enum jvm_input kind, uint32_t subject)
 {
     int64_t wall_ns = (int64_t)input->now + input->wall_ahead_ns;
+    g_autofree char *holds = self->told_changes == self->holds->changes ? NULL : text_of_holds(self->holds);
+    self->told_changes = self->holds->changes;
     return jvm_begin(&(struct jvm_head){kind, self->number, (int64_t)(input->now / NS_PER_MS),
-                                        wall_ns / (int64_t)NS_PER_MS, self->seed, input->is_disk_full, subject});
+                                        wall_ns / (int64_t)NS_PER_MS, self->seed ^ self->holds->salt,
+                                        input->is_disk_full, subject, holds});
 }
 
 static GByteArray *begin_life(struct apache *self, const struct input *input, struct outputs *outputs)
@@ -300,8 +318,11 @@ static GByteArray *begin_life(struct apache *self, const struct input *input, st
         note_unfit(self, hook->type, hook->text, outputs);
     }
     self->seed = input->boot.seed;
+    self->holds = input->boot.holds;
     self->number = input->boot.server;
-    GByteArray *request = begin_request(self, input, JVM_BOOT, input->boot.keeps_log);
+    GByteArray *request = begin_request(self, input, JVM_BOOT,
+                                        (input->boot.keeps_log ? JVM_BOOT_LOGS : 0) |
+                                            (self->config->never_preempts ? 0 : JVM_BOOT_PREEMPTS));
     apache_add_boot(request, self->config, input->boot.disk);
     return request;
 }
@@ -406,7 +427,9 @@ struct apache_tree apache_tree(struct node *node, struct arena *arena)
 
 static uint32_t tasks(const struct node *node)
 {
-    return ((const struct apache *)node)->has_delayed_threads ? 1U << TASK_THREADS : 0;
+    const struct apache *self = (const struct apache *)node;
+    bool may_end_hold = self->has_held_thread && self->told_changes != self->holds->changes;
+    return self->has_delayed_threads || may_end_hold ? 1U << TASK_THREADS : 0;
 }
 
 static struct deadline next_deadline(const struct node *node)

@@ -2,7 +2,8 @@
  *
  * A request and an answer each begin with their length.  Numbers and buffers are as in jute.
  *
- *   request = int input, int server, long monotonic ms, long wall ms, long seed, bool disk is full, int subject, rest
+ *   request = int input, int server, long monotonic ms, long wall ms, long seed, bool disk is full, int subject,
+ *             buffer holds, rest
  *   answer  = items: int output, long first, long second, buffer text, buffer bytes
  *
  * sim/plugin/java/host/servers/Wire.java is the other end.  Each run borrows a JVM (sim/plugin/exec/lender.h).
@@ -19,10 +20,11 @@
 enum jvm_input {
     JVM_OPEN,    /* rest: the path; the result has the release, the jar's file and its hash */
     JVM_CHANGES, /* rest: two paths; a result for each struct changed_line, with its members in their order */
+    JVM_PLACES,  /* rest: the path, and places of holds; a result for each, whose text says what the jar lacks */
     JVM_TREE, /* the result has the last zxid, the number of watches, and the tree as in a SNAP; none: it has no tree now */
     JVM_STALL, /* the results say why nothing happens (stalls.c); none: a timer is under way */
-    /* steps, whose result has the next deadline in ms, and how many threads wait for JVM_TASK */
-    JVM_BOOT,     /* subject: 1 for a log; rest: the path, properties, servers {id, name}, files {name, bytes, size} */
+    /* steps, whose result has the next deadline in ms, and 1 if a thread waits for JVM_TASK plus 2 if one is held */
+    JVM_BOOT,     /* subject: JVM_BOOT_*; rest: the path, properties, servers {id, name}, files {name, bytes, size} */
     JVM_ACCEPTED, /* subject, also of the next three: the connection; rest: the other's address, the port */
     JVM_CONNECTED,
     JVM_RECEIVED,
@@ -31,6 +33,9 @@ enum jvm_input {
     JVM_TASK,
     JVM_SYNCED, /* subject: its number; rest: enum disk_result */
 };
+
+#define JVM_BOOT_LOGS 1U
+#define JVM_BOOT_PREEMPTS 2U
 
 /* The text of a change on the disk is the file's name. */
 enum jvm_output {
@@ -67,6 +72,7 @@ struct jvm_head {
     uint64_t seed;
     bool is_disk_full;
     uint32_t subject;
+    const char *holds; /* a line "KIND PLACE MS PPM DEPTH" for each in force; NULL: they have not changed */
 };
 
 struct unfit_hook {
@@ -94,6 +100,10 @@ struct changed_line {
 /* Returns a new array of them, by class and method, or NULL with a problem.  Both jars have been opened.  Lines are
  * counted only if this process calls it before its first run, and after exec_keep_own_jvms(). */
 GArray *apache_jar_changes(uint32_t path, uint32_t base);
+
+/* Returns a new array with a sentence for each place that the opened jar lacks, and "" for each other.  NULL follows
+ * the last place.  The array is shorter after a problem. */
+GPtrArray *apache_jar_lacks(uint32_t path, const char *const *places);
 
 bool jvm_runs(void);
 

@@ -108,6 +108,8 @@ struct chaos_knobs {
     duration_ns client_gap_ns;  /* mean time between those */
     duration_ns session_ns;     /* of programs, if the scenario gives it: some cuts last longer */
     duration_ns long_pause_ns;  /* of a holder among them; 0: there is none */
+    uint64_t thread_kinds;      /* of FAULTS_OF_THREADS (chaos_threads.h) */
+    uint64_t lacking_places;    /* bit per place of chaos_threads.h that the jar lacks */
 };
 
 /* Whom a step is about.  Servers are counted from 0 in the order of the ensemble, participants first. */

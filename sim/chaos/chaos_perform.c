@@ -4,6 +4,7 @@
 #include "protocol/base/ensure.h"
 #include "sim/chaos/chaos.h"
 #include "sim/world/role.h"
+#include "sim/world/thread_hold.h"
 
 /* A clock set back stands still for the timers armed on it; more than this would outlast the chaos. */
 #define BACKWARD_NS_MAX ((int64_t)NS_PER_SECOND)
@@ -419,6 +420,11 @@ static void calm_machines(struct world *world)
         }
         if (each->slow_percent != 100) {
             calm_nodes(world, FAULT_SLOW_CPU, &one, 100);
+        }
+        for (enum fault_kind kind = FAULT_HOLD; kind <= FAULT_HOLD_BACK; kind++) {
+            if (thread_holds_have(each, kind)) {
+                calm_nodes(world, kind, &one, 0);
+            }
         }
         if (each->disk.full) {
             calm_nodes(world, FAULT_DISK_FREE, &one, 0);

@@ -3,6 +3,7 @@
 #include "protocol/server/server.h"
 #include "sim/chaos/chaos_plan.h"
 #include "sim/world/role.h"
+#include "sim/world/thread_hold.h"
 
 #define DRAWS_MAX 64
 
@@ -166,6 +167,11 @@ static void heal_machine(const struct world *world, uint32_t index, GArray *faul
     }
     if (node->slow_percent != 100) {
         add_for(faults, FAULT_SLOW_CPU, index, 100);
+    }
+    for (enum fault_kind kind = FAULT_HOLD; kind <= FAULT_HOLD_BACK; kind++) {
+        if (thread_holds_have(node, kind)) {
+            add_for(faults, kind, index, 0);
+        }
     }
     if (node->disk.full) {
         add_for(faults, FAULT_DISK_FREE, index, 0);

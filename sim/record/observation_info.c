@@ -128,6 +128,8 @@ static const struct {
     [OBSERVE_REQUEST_STALLED] = {OBSERVATION_EVENT,
                                  "nothing is under way that could answer a request to Apache's server"},
     [OBSERVE_BAD_RESTORE] = {OBSERVATION_EVENT, "a snapshot and the logs do not give a server's live state"},
+    [OBSERVE_THREAD_HELD] = {OBSERVATION_EVENT, "the fault `hold` stops a thread"},
+    [OBSERVE_THREAD_HELD_BACK] = {OBSERVATION_ROUTINE, "the fault `hold-back` stops a thread"},
 };
 
 enum observation_class observation_class(enum observation_type type)

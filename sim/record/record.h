@@ -189,7 +189,7 @@ struct fault_row {
     bool is_end;               /* it only ends earlier faults */
     int64_t lasts_ns;          /* it ends after this time, and no row says so; 0: it does not end by itself */
     struct pool_text setting;  /* the key that `configure` changes; otherwise empty */
-    struct pool_text argument; /* that key's new value, or why a plug-in exited; otherwise empty */
+    struct pool_text argument; /* that key's new value, a hold, or why a plug-in exited; otherwise empty */
 };
 
 struct disk_row {

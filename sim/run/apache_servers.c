@@ -5,6 +5,7 @@
 #include "sim/record/known_bugs.h"
 #include "sim/scenario/scenario_configure.h"
 #include "sim/words/printable.h"
+#include "sim/world/thread_hold.h"
 #include "sim/world/world_apache.h"
 
 /* Apache's server has these as constants, or not at all.  Only their defaults are accepted. */
@@ -130,11 +131,57 @@ static bool open_jars(struct ensemble *ensemble, const struct scenario *scenario
     return ensemble->settings.value[SETTING_APACHE] == 0 || take_version(&ensemble->settings, scenario, error);
 }
 
+/* One of the run's jars has to have the place.  Returns the reason in a new string, or NULL. */
+static char *lack_of(const GArray *paths, const char *place)
+{
+    g_autofree char *lack = NULL;
+    for (guint i = 0; i < paths->len && g_strcmp0(lack, "") != 0; i++) {
+        uint32_t path = (uint32_t)g_array_index(paths, int64_t, i);
+        if (path != 0) {
+            g_autoptr(GPtrArray) lacks = apache_jar_lacks(path, (const char *[]){place, NULL});
+            g_free(lack);
+            lack = lacks->len == 0 ? apache_take_problem() : g_strdup(lacks->pdata[0]);
+        }
+    }
+    return g_strcmp0(lack, "") == 0 ? NULL : g_steal_pointer(&lack);
+}
+
+static bool check_places(const struct scenario *scenario, const struct settings *settings, GError **error)
+{
+    g_autoptr(GArray) paths = values_of(scenario, settings, SETTING_APACHE);
+    for (guint i = 0; i < scenario->faults->len; i++) {
+        const struct scenario_fault *fault = &g_array_index(scenario->faults, struct scenario_fault, i);
+        g_autofree char *lack =
+            fault->kind == FAULT_HOLD && fault->value != 0 ? lack_of(paths, thread_hold_of(fault->value)->place) : NULL;
+        if (lack != NULL) {
+            g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_SCENARIO, "%s:%u: %s", scenario->name, fault->line,
+                        lack);
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool holds_threads(const struct scenario *scenario)
+{
+    bool does = (scenario->chaos_kinds & FAULTS_OF_THREADS) != 0;
+    for (guint i = 0; i < scenario->faults->len; i++) {
+        does |= fault_is_of_threads((int32_t)g_array_index(scenario->faults, struct scenario_fault, i).kind);
+    }
+    return does;
+}
+
 bool apache_servers_prepare(struct ensemble *ensemble, const struct scenario *scenario,
                             const struct simulation_options *options, bool timeless, GError **error)
 {
     struct settings *settings = &ensemble->settings;
     if (!apache_servers_exist(scenario, settings)) {
+        if (holds_threads(scenario)) {
+            return refuse(scenario,
+                          timeless ? "an exploration cannot hold threads; use 'run' or 'sweep' with --apache"
+                                   : "only Apache's own server has threads to hold; add --apache, or use 'pause'",
+                          error);
+        }
         if (timeless && settings->value[SETTING_FILE_SYSTEM] == 1) {
             return refuse(scenario, "an exploration has no time, which 'fileSystem' needs; remove that setting", error);
         }
@@ -149,7 +196,7 @@ bool apache_servers_prepare(struct ensemble *ensemble, const struct scenario *sc
         return refuse(scenario, why != NULL ? why : setting, error);
     }
     settings->value[SETTING_FILE_SYSTEM] = 1;
-    return open_jars(ensemble, scenario, error);
+    return open_jars(ensemble, scenario, error) && check_places(scenario, settings, error);
 }
 
 /* ---- the record ---- */

@@ -49,6 +49,8 @@ const char *fate_awaited(enum fault_kind kind, int64_t value)
         [FAULT_DISK_STALL] = "no disk operation had to wait",
         [FAULT_DISK_FULL] = "no write failed",
         [FAULT_FSYNC_FAIL] = "no fsync followed it",
+        [FAULT_HOLD] = "it held no thread",
+        [FAULT_HOLD_BACK] = "it held no thread back",
         [FAULT_CONFIGURE] = "none of its servers started afterwards with it",
     };
     const char *down = fault_info(kind)->targets == FAULT_TARGETS_NODES ? "its nodes were down all the time"

@@ -264,7 +264,8 @@ static void watch_strike(void *self, int32_t kind, uint32_t node, uint32_t peer,
     bool hits_once = info->unit == FAULT_UNIT_REQUEST || info->unit == FAULT_UNIT_DATAGRAM;
     for (guint i = 0; i < simulation->armed->len;) {
         struct armed_fault *armed = &g_array_index(simulation->armed, struct armed_fault, i);
-        bool is_hit = (int32_t)armed->fault.kind == kind && (!hits_once || armed->fault.value == value) &&
+        bool is_hit = (int32_t)armed->fault.kind == kind &&
+                      ((!hits_once && !fault_is_of_threads(kind)) || armed->fault.value == value) &&
                       (is_between(&armed->fault, node, peer) ||
                        (peer != NODE_NONE && !info->is_directed && is_between(&armed->fault, peer, node)));
         bool has_started = kind == FAULT_CONFIGURE; /* each start of a node is such a strike */
@@ -312,7 +313,7 @@ static bool replaces(const struct fault *later, const struct fault *earlier)
     if (later->kind == FAULT_HEAL && node_set_count(&later->a) == 0) {
         return info->class == FAULT_CLASS_CUT;
     }
-    return later->kind == info->opposite &&
+    return later->kind == info->opposite && (info->unit != FAULT_UNIT_HOLD || later->value == 0) &&
            ((is_subset(&earlier->a, &later->a) && is_subset(&earlier->b, &later->b)) ||
             (!info->is_directed && is_subset(&earlier->a, &later->b) && is_subset(&earlier->b, &later->a)));
 }

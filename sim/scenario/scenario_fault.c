@@ -8,6 +8,7 @@
 #include "sim/scenario/scenario_configure.h"
 #include "sim/scenario/scenario_plugin_words.h"
 #include "sim/world/clock.h"
+#include "sim/world/thread_hold.h"
 
 /* ---- targets --------------------------------------------------------------------------------------------------- */
 
@@ -306,6 +307,8 @@ const char *scenario_fault_value(enum fault_kind kind)
         return kind == FAULT_LOSE_DATAGRAM ? NULL : "2s";
     case FAULT_UNIT_PORT:
         return "election";
+    case FAULT_UNIT_HOLD:
+        return kind == FAULT_HOLD ? "Leader.propose 50ms" : "SyncThread 50ms";
     }
     return NULL;
 }
@@ -365,6 +368,31 @@ static int64_t take_skip(struct scenario_line *line, int64_t most)
     return line_accept(line, "skip") ? line_take_quantity(line, QUANTITY_COUNT, 0, most) : 0;
 }
 
+static int64_t take_hold(struct scenario_line *line, enum fault_kind kind)
+{
+    if (line_accept(line, "0")) {
+        return 0;
+    }
+    const char *form = kind == FAULT_HOLD ? "^[\\w$]+\\.([\\w$]+|<init>|<clinit>)(:\\d{1,5}(,\\d{1,5}){0,31})?$"
+                                          : "^[A-Za-z/][!-+.-~-]*(,[!-+.-~-]+){0,31}$";
+    const char *what = kind == FAULT_HOLD ? "a method without its package and with at most 32 lines, such as "
+                                            "'Leader.propose' or 'DataTree.deleteNode:512,514'"
+                                          : "how the names of threads begin, such as 'Snapshot,SyncThread'";
+    struct thread_hold hold = {.place = line_take(line, what)};
+    if (!line->failed && !g_regex_match_simple(form, hold.place, G_REGEX_RAW, 0)) {
+        line_fail(line, line->next - 1, "expected %s", what);
+    }
+    hold.ms =
+        (uint32_t)(line_take_quantity(line, QUANTITY_DURATION, NS_PER_MS, SCENARIO_TIME_NS_MAX) / (int64_t)NS_PER_MS);
+    if (line_accept(line, "chance")) {
+        hold.chance_ppm = (uint32_t)line_take_quantity(line, QUANTITY_PERCENT, 1, 1000000);
+    }
+    if (kind == FAULT_HOLD && line_accept(line, "depth")) {
+        hold.depth = (uint32_t)line_take_quantity(line, QUANTITY_COUNT, 0, 1000000);
+    }
+    return line->failed ? 0 : thread_hold_value(&hold);
+}
+
 static int64_t take_value(struct scenario_line *line, enum fault_kind kind)
 {
     switch (fault_info(kind)->unit) {
@@ -391,6 +419,8 @@ static int64_t take_value(struct scenario_line *line, enum fault_kind kind)
         return take_file_kind(line);
     case FAULT_UNIT_PORT:
         return take_port(line);
+    case FAULT_UNIT_HOLD:
+        return take_hold(line, kind);
     case FAULT_UNIT_REQUEST: {
         int64_t request = take_request(line);
         return request + take_skip(line, 1000000) * FAULT_REQUEST_SKIP;
@@ -438,6 +468,9 @@ void scenario_fault_print_value(GString *out, const struct fault *fault)
         break;
     case FAULT_UNIT_PORT:
         g_string_append_printf(out, " %s", fault_port_name(fault->value));
+        break;
+    case FAULT_UNIT_HOLD:
+        g_string_append_printf(out, " %s", thread_hold_text(fault->value));
         break;
     case FAULT_UNIT_REQUEST:
         fault_request_print(out, fault->value);

@@ -352,7 +352,11 @@ static void check_pause(struct turn *turn, instant_ns until)
     instant_ns most = least + (has_rounds ? 0 : NS_PER_SECOND) + (session->has_met ? NS_PER_SECOND - 1 : 0);
     bool must_hurry = turn->was_accepted && session->timeout_ms >= USUAL_TIMEOUT_MS_MIN;
     instant_ns too_late = must_hurry ? turn->now + session->timeout_ms * NS_PER_MS : most + STEP_DELAY_NS_MAX;
-    shadow->plain_pauses = session->has_met && until == least ? shadow->plain_pauses + 1 : 0;
+    uint32_t limit_ms = shadow->config->pause_ms_max;
+    instant_ns limit = limit_ms == 0 ? INSTANT_NEVER : turn->now + limit_ms * NS_PER_MS;
+    least = least < limit ? least : limit;
+    most = most < limit ? most : limit;
+    shadow->plain_pauses = session->has_met && until == least && least < limit ? shadow->plain_pauses + 1 : 0;
     if (until >= too_late) {
         step_check_timer(turn->step, &pause_rule, most, too_late, until);
     } else if (until < least || until > most) {

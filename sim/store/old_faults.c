@@ -97,6 +97,7 @@ static int64_t written_value(const char *line, enum fault_unit unit)
     case FAULT_UNIT_REQUEST:
     case FAULT_UNIT_DATAGRAM:
     case FAULT_UNIT_PORT:
+    case FAULT_UNIT_HOLD:
         break;
     }
     return 0;

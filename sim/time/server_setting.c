@@ -74,6 +74,8 @@ void server_setting_apply(struct server_config *config, enum setting setting, in
         config->observer_skips_log = value == 0;
     } else if (setting == SETTING_LEADER_SERVES) {
         config->leader_refuses = value == 0;
+    } else if (setting == SETTING_PREEMPTION) {
+        config->never_preempts = value == 0;
     }
 }
 

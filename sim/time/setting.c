@@ -213,6 +213,10 @@ static const struct setting_info infos[SETTING_COUNT] = {
                             "1: the network delays a vote by 30 ms once it has been repeated eight times in quick "
                             "succession",
                             SWITCH},
+    [SETTING_PREEMPTION] = {"preemption", "0: the threads of Apache's server run until they wait",
+                            NUMBER(QUANTITY_COUNT, 0, 1, 1)},
+    [SETTING_RECONNECT_PAUSE] = {"reconnectPause", "longest pause of zksim's clients between two attempts to connect",
+                                 NUMBER(QUANTITY_DURATION, MS, 2100 * MS, 2100 * MS)},
 };
 
 static const struct disk_preset disks[] = {

@@ -9,6 +9,7 @@
 #include "sim/record/trace.h"
 #include "sim/world/datagram.h"
 #include "sim/world/external.h"
+#include "sim/world/thread_hold.h"
 #include "sim/world/world_internal.h"
 
 static const struct fault_info infos[FAULT_KIND_COUNT] = {
@@ -121,6 +122,12 @@ static const struct fault_info infos[FAULT_KIND_COUNT] = {
     [FAULT_BLACKHOLE] = {"blackhole",
                          "the connections that two groups have now go silent until the heal; new ones work",
                          FAULT_TARGETS_PAIR, .class = FAULT_CLASS_CUT, .opposite = FAULT_HEAL, .links = LINK_FILTERED},
+    [FAULT_HOLD] = {"hold", "a thread of Apache's server stops for this time when it comes to a method or a line",
+                    FAULT_TARGETS_NODES, .class = FAULT_CLASS_PROCESS, .unit = FAULT_UNIT_HOLD, .opposite = FAULT_HOLD},
+    [FAULT_HOLD_BACK] = {"hold-back",
+                         "these threads of Apache's server stop until its next hold begins, at most for this time",
+                         FAULT_TARGETS_NODES, .class = FAULT_CLASS_PROCESS, .unit = FAULT_UNIT_HOLD,
+                         .opposite = FAULT_HOLD_BACK},
 };
 
 const char *fault_port_name(int64_t channel)
@@ -358,6 +365,9 @@ static bool apply_to_life(struct world *world, uint32_t index, const struct faul
         }
         world_resume(world, index);
         return true;
+    case FAULT_HOLD:
+    case FAULT_HOLD_BACK:
+        return thread_holds_apply(world, index, fault);
     case FAULT_SLOW_CPU:
         node->slow_percent = (uint32_t)fault->value;
         return true;
@@ -488,6 +498,9 @@ static void describe(const struct world *world, const struct fault *fault, char 
         g_autoptr(GString) request = g_string_new(NULL);
         fault_request_print(request, fault->value);
         g_strlcat(text, request->str, size);
+    } else if (fault_is_of_threads((int32_t)fault->kind)) {
+        size_t used = strlen(text);
+        snprintf(text + used, size - used, " %s", thread_hold_text(fault->value));
     } else if (infos[fault->kind].unit == FAULT_UNIT_PORT) {
         size_t used = strlen(text);
         snprintf(text + used, size - used, " %s", fault_port_name(fault->value));
@@ -508,6 +521,12 @@ static struct pool_text keep_set(const struct world *world, const struct node_se
     return node_ranges_keep(world->record, ranges);
 }
 
+static int64_t recorded_value(const struct fault *fault)
+{
+    bool is_hold = fault_is_of_threads((int32_t)fault->kind) && fault->value != 0;
+    return is_hold ? thread_hold_of(fault->value)->ms * (int64_t)NS_PER_MS : fault->value;
+}
+
 static void add_row(struct world *world, const struct fault *fault, uint32_t node, uint32_t peer,
                     const struct fault_note *note)
 {
@@ -518,10 +537,14 @@ static void add_row(struct world *world, const struct fault *fault, uint32_t nod
     row->a = keep_set(world, &fault->a);
     if (fault->kind != FAULT_CONFIGURE) { /* the numbers of settings may change, so its note names the key */
         row->b = keep_set(world, &fault->b);
-        row->value = infos[fault->kind].unit == FAULT_UNIT_NONE && fault->kind != FAULT_BLACKHOLE ? 0 : fault->value;
+        row->value =
+            infos[fault->kind].unit == FAULT_UNIT_NONE && fault->kind != FAULT_BLACKHOLE ? 0 : recorded_value(fault);
         row->value /= fault_is_of_datagram(row->kind) ? FAULT_DATAGRAM_NS : 1;
     }
     row->is_end = fault_is_end(fault->kind, fault->value);
+    if (fault_is_of_threads(row->kind) && !row->is_end) {
+        row->argument = record_string(world->record, thread_hold_text(fault->value));
+    }
     row->lasts_ns = fault->kind == FAULT_DISK_STALL ? fault->value : 0;
 }
 
@@ -549,7 +572,7 @@ static uint32_t carry_out(struct world *world, const struct fault *fault, const 
     if (fault->kind == FAULT_DISK_STALL && fault->value == 0) { /* chaos implies it, so the digest leaves it out */
         return apply_to_nodes(world, fault, note);
     }
-    world->trace = trace_mix(world->trace, world->now, (uint64_t)fault->kind << 56 ^ (uint64_t)fault->value);
+    world->trace = trace_mix(world->trace, world->now, (uint64_t)fault->kind << 56 ^ (uint64_t)recorded_value(fault));
     for (uint32_t i = 0; i < 4 || i * 64 < world->node_count; i++) { /* four words were once all there were */
         world->trace = trace_mix(world->trace, fault->a.bits[i], fault->b.bits[i]);
     }

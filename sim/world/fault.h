@@ -73,14 +73,18 @@ enum fault_kind {
     /* firewalls */
     FAULT_BLOCK_PORT = 43, /* a | b, enum channel: no segment of a connection to that port passes */
     FAULT_BLACKHOLE = 44,  /* a | b: no segment of the connections that exist now passes */
+    /* threads of Apache's server */
+    FAULT_HOLD = 45,      /* a, a hold (thread_hold.h) */
+    FAULT_HOLD_BACK = 46, /* a, a hold */
 };
-#define FAULT_KIND_COUNT 45
+#define FAULT_KIND_COUNT 47
 
 /* Sets of kinds are masks. */
 #define FAULT_BIT(kind) (UINT64_C(1) << (kind))
 _Static_assert(FAULT_KIND_COUNT <= 64, "a bit for each");
 
 #define FAULTS_OF_CLIENTS (FAULT_BIT(FAULT_LOSE_REQUEST) | FAULT_BIT(FAULT_LOSE_ANSWER) | FAULT_BIT(FAULT_EXPIRE))
+#define FAULTS_OF_THREADS (FAULT_BIT(FAULT_HOLD) | FAULT_BIT(FAULT_HOLD_BACK))
 #define FAULTS_OF_FIREWALLS (FAULT_BIT(FAULT_BLOCK_PORT) | FAULT_BIT(FAULT_BLACKHOLE))
 
 /* "election"; NULL for a channel that is no port of a ZooKeeper server. */
@@ -141,6 +145,7 @@ enum fault_unit {
     FAULT_UNIT_REQUEST,  /* enum fault_request */
     FAULT_UNIT_DATAGRAM, /* nanoseconds * FAULT_DATAGRAM_NS + how many datagrams pass first; a row has only the time */
     FAULT_UNIT_PORT,     /* enum channel */
+    FAULT_UNIT_HOLD,     /* thread_hold.h; a row has the time in nanoseconds, and the whole hold as its argument */
 };
 #define FAULT_DATAGRAM_NS 4096
 
@@ -179,6 +184,11 @@ static inline bool fault_is(int32_t kind, enum fault_class class)
 static inline bool fault_is_of_datagram(int32_t kind)
 {
     return fault_info((enum fault_kind)kind)->unit == FAULT_UNIT_DATAGRAM;
+}
+
+static inline bool fault_is_of_threads(int32_t kind)
+{
+    return kind == FAULT_HOLD || kind == FAULT_HOLD_BACK;
 }
 
 struct fault {
@@ -227,7 +237,7 @@ struct fault_note {
 uint32_t fault_apply(struct world *world, const struct fault *fault, const struct fault_note *note);
 
 /* Some faults do nothing at once, but wait for a request, a write or a segment.  Whoever lets one hit says so here.
- * `peer` is NODE_NONE unless it hits a link, and `value` is 0 unless the fault hits only once. */
+ * `peer` is NODE_NONE unless it hits a link, and `value` is 0 unless the fault hits only once or is a hold. */
 static inline void fault_strikes(const struct world *world, enum fault_kind kind, uint32_t node, uint32_t peer,
                                  int64_t value)
 {

@@ -80,7 +80,8 @@ static bool hides(const struct held *other, const struct held *held, bool is_lat
 {
     const struct fault_info *a = fault_info(other->kind), *b = fault_info(held->kind);
     bool is_alike = a->opposite == b->opposite && a->links == b->links && a->unit == b->unit;
-    return is_alike && (b->opposite == held->kind ? is_later : other->value == held->value);
+    return is_alike &&
+           (b->opposite == held->kind && b->unit != FAULT_UNIT_HOLD ? is_later : other->value == held->value);
 }
 
 /* ---- places ---- */

@@ -12,6 +12,7 @@
 #include "sim/world/datagram.h"
 #include "sim/world/fault.h"
 #include "sim/world/grow.h"
+#include "sim/world/thread_hold.h"
 #include "sim/world/world_apache.h"
 #include "sim/world/world_internal.h"
 
@@ -94,6 +95,13 @@ void world_reseed(struct world *world)
 {
     world_stream(world, "boot", 0, &world->boot_random);
     world_stream(world, "crash", 0, &world->crash_random);
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        if (world->nodes[i].holds != NULL) {
+            struct random random;
+            world_stream(world, "threads", i, &random);
+            world->nodes[i].holds->salt = random_next(&random);
+        }
+    }
 }
 
 struct world *world_new(const struct world_config *config)
@@ -336,6 +344,7 @@ void world_boot(struct world *world, uint32_t index)
     input.boot.server = node->server;
     input.boot.keeps_log = world->record != NULL && world->level == RECORD_MESSAGES;
     input.boot.seed = draw_boot_seed(world, index);
+    input.boot.holds = node->is_apache ? thread_holds_of(node) : NULL;
     world_step_node(world, index, &input);
 }
 

@@ -166,6 +166,7 @@ struct world_node {
     struct hearsay hearsay;
     struct replica_notes replica;
     struct apache_notes *apache; /* NULL until that server first starts (world_apache.h) */
+    struct thread_holds *holds;  /* NULL until it is needed (thread_hold.h) */
     struct arena *region;
     node_creator *create;
     void *config;

@@ -3,6 +3,7 @@
 #include "protocol/base/ensure.h"
 #include "sim/world/external.h"
 #include "sim/world/file_system.h"
+#include "sim/world/thread_hold.h"
 
 void world_choose_server(struct world *world, uint32_t index)
 {
@@ -76,6 +77,12 @@ void world_note_apache(struct world *world, uint32_t index, const struct observa
         status->voters = (uint64_t)said->membership.voters;
         status->has_groups = said->membership.seats > 0;
         hierarchy->count = 0;
+        break;
+    case OBSERVE_THREAD_HELD:
+    case OBSERVE_THREAD_HELD_BACK:
+        ensure(said->any_held_thread.fault < node->holds->count);
+        fault_strikes(world, node->holds->items[said->any_held_thread.fault].kind, index, NODE_NONE,
+                      node->holds->items[said->any_held_thread.fault].value);
         break;
     case OBSERVE_SEAT:
         if (hierarchy->count < HIERARCHY_SEATS_MAX) {

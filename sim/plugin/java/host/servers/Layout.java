@@ -11,10 +11,13 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
 
 /** Finds the server and its libraries in an unpacked release, in a built source tree, or beside a jar. */
 final class Layout {
@@ -105,6 +108,18 @@ final class Layout {
             }
         }
         return classes;
+    }
+
+    /** The names of the same classes, such as "a/B". A file that is no jar has none. */
+    Set<String> classNames() throws IOException {
+        try (ZipFile jar = Files.isDirectory(server) ? null : new ZipFile(server.toFile());
+            Stream<String> files = jar != null ? jar.stream().map(ZipEntry::getName)
+                : Files.walk(server).map(file -> server.relativize(file).toString())) {
+            return Set.copyOf(files.filter(name -> name.endsWith(".class"))
+                .map(name -> name.substring(0, name.lastIndexOf('.'))).toList());
+        } catch (ZipException noJar) {
+            return Set.of();
+        }
     }
 
     /** Of the jar, or of the folder's files in the order of their names. */

@@ -26,6 +26,9 @@ import zksim.runtime.Task;
 final class Server extends Copy {
     /** A server has hundreds of points in each request. */
     private static final double[] PREEMPTIONS = {0, 0, 0.003, 0.03};
+    /** As in sim/apache/jvm.h. */
+    private static final int BOOT_LOGS = 1;
+    private static final int BOOT_PREEMPTS = 2;
     /** As in protocol/node.h and protocol/vocabulary.h. */
     private static final int DIALLED = 0x80000000;
     private static final int CLIENT = 0;
@@ -35,6 +38,7 @@ final class Server extends Copy {
 
     final ServerHost host;
     final Observer observer = new Observer(this);
+    final ThreadHolds holds;
     Log log;
     private final Release release;
     private final DataFolder folder = new DataFolder(this);
@@ -44,12 +48,14 @@ final class Server extends Copy {
     private final Map<Integer, Connection> connections = new HashMap<>();
     private final BitSet dialled = new BitSet();
     private final List<Task> delayed = new ArrayList<>();
+    private boolean preempts;
     private boolean hasEnded;
 
     private Server(ServerHost host, Release release, Setup setup) {
         super(setup);
         this.host = host;
         this.release = release;
+        holds = new ThreadHolds(this, release.lines);
     }
 
     /** Begins the first step. */
@@ -59,8 +65,10 @@ final class Server extends Copy {
         String name = "server-" + boot.server;
         Server server = new Server(host, release, new Setup(name, InetAddress.getByAddress(name,
             addressOf(boot.server)), boot.server, release.loader, Map.of(), properties, Wire.NOTHING));
-        server.log = new Log(server, boot.subject != 0);
+        server.log = new Log(server, (boot.subject & BOOT_LOGS) != 0);
+        server.preempts = (boot.subject & BOOT_PREEMPTS) != 0;
         server.beginStep(boot.monotonic, boot.wall, boot.seed);
+        server.holds.beginStep(boot);
         for (int count = boot.rest.getInt(); count > 0; count--) {
             server.ids.add(boot.rest.getLong());
             server.names.add(boot.takeText());
@@ -92,6 +100,7 @@ final class Server extends Copy {
 
     void take(Request request) throws IOException {
         beginStep(request.monotonic, request.wall, request.seed);
+        holds.beginStep(request);
         folder.isFull = request.isDiskFull;
         int subject = request.subject;
         switch (request.input) {
@@ -110,7 +119,8 @@ final class Server extends Copy {
     }
 
     void endStep() {
-        host.wire.add(Output.RESULT, nextDue(), delayed.size(), "", Wire.NOTHING);
+        int threads = (delayed.isEmpty() ? 0 : 1) + (holds.hasHeldThread() ? 2 : 0);
+        host.wire.add(Output.RESULT, nextDue(), threads, "", Wire.NOTHING);
     }
 
     /** Between steps: gives the tree as a SNAP has it, or nothing. The server's own code writes it. */
@@ -210,7 +220,17 @@ final class Server extends Copy {
 
     @Override
     protected double[] preemptions() {
-        return PREEMPTIONS;
+        return preempts ? PREEMPTIONS : new double[] {0};
+    }
+
+    @Override
+    protected void atPoint(Task task, boolean isFirst) {
+        holds.atPoint(task, isFirst);
+    }
+
+    @Override
+    protected void atLine(int number, Object subject) {
+        holds.atLine(Lines.numbered(number), subject);
     }
 
     /** So a crash leaves the continuations to the garbage collector, which is faster than to unwind them. */

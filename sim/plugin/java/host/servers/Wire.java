@@ -23,7 +23,7 @@ final class Wire {
     private ByteBuffer answer = ByteBuffer.allocate(BUFFER_BYTES).position(Integer.BYTES);
 
     enum Input {
-        OPEN, CHANGES, TREE, STALL, BOOT, ACCEPTED, CONNECTED, RECEIVED, DISCONNECTED, DEADLINE, TASK, SYNCED
+        OPEN, CHANGES, PLACES, TREE, STALL, BOOT, ACCEPTED, CONNECTED, RECEIVED, DISCONNECTED, DEADLINE, TASK, SYNCED
     }
 
     enum Output {
@@ -40,6 +40,8 @@ final class Wire {
         final long seed;
         final boolean isDiskFull;
         final int subject;
+        /** Null if they have not changed. */
+        final String holds;
         final ByteBuffer rest;
 
         private Request(ByteBuffer bytes) {
@@ -51,6 +53,9 @@ final class Wire {
             isDiskFull = bytes.get() != 0;
             subject = bytes.getInt();
             rest = bytes;
+            boolean hasHolds = bytes.getInt(bytes.position()) >= 0;
+            String text = takeText();
+            holds = hasHolds ? text : null;
         }
 
         byte[] takeBytes() {
