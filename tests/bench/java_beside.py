@@ -65,7 +65,8 @@ def main():
         subprocess.run(["javac", "--release", "17", "-d", "classes", "-cp", CURATOR, *sources], check=True)
         compare(programs, "try", "try", "--seeds=1..10", "--class-path", f"classes:{CURATOR}", "Counter")
         for seed in failing[:1]:
-            compare(programs, f"shrink {seed}", "shrink", "chaos", f"--seed={seed}", "--apache", jar, "-o", "small.scn")
+            compare(programs, f"shrink {seed}", "shrink", "chaos", f"--seed={seed}", "--apache", jar, "--effort=1",
+                    "-o", "small.scn")
 
 
 if __name__ == "__main__":
