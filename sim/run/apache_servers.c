@@ -58,18 +58,90 @@ void apache_servers_fix_settings(struct settings *settings)
     }
 }
 
+/* ---- what a jar overrules ---- */
+
+/* These only make rare events more frequent. */
+static bool is_tuning(enum setting setting)
+{
+    return setting == SETTING_FINALIZE_WAIT || setting == SETTING_SNAP_STEP || setting == SETTING_ZXID_COUNTER_MAX ||
+           setting == SETTING_COMMIT_LOG_COUNT;
+}
+
+static int64_t value_with_jar(enum setting setting, int64_t value)
+{
+    int64_t initial = setting_info(setting)->initial;
+    return setting == SETTING_COMMIT_LOG_COUNT ? MAX(value, initial) : is_tuning(setting) ? initial : value;
+}
+
+/* A scenario that tells one story needs its settings, and one that names a jar was written for it. */
+static bool yields_to_jar(const struct scenario *scenario)
+{
+    bool is_random = scenario->has_chaos;
+    for (guint i = 0; i < scenario->faults->len; i++) {
+        const struct scenario_fault *fault = &g_array_index(scenario->faults, struct scenario_fault, i);
+        is_random |= fault->trigger == TRIGGER_EVERY && fault->period.least < fault->period.most;
+    }
+    return is_random && !apache_servers_exist(scenario, &scenario->settings);
+}
+
+void apache_servers_overrule(const struct scenario *scenario, const struct settings *overruling,
+                             struct settings *settings)
+{
+    if (apache_servers_asked(scenario, overruling) && yields_to_jar(scenario)) {
+        for (enum setting setting = 0; setting < SETTING_COUNT; setting++) {
+            settings->value[setting] = value_with_jar(setting, settings->value[setting]);
+        }
+        settings->given[SETTING_VERSION] = false;
+    }
+}
+
+int64_t apache_servers_overrule_change(const struct ensemble *ensemble, int64_t change)
+{
+    if (ensemble->jars->len == 0 || change_key(change) < CHANGE_SETTING || !is_tuning(change_setting(change))) {
+        return change;
+    }
+    return value_with_jar(change_setting(change), change_number(change)) * CHANGE_KEYS + change_key(change);
+}
+
+char *apache_servers_overruled(const struct scenario *scenario, const struct settings *overruling)
+{
+    if (!apache_servers_asked(scenario, overruling) || !yields_to_jar(scenario)) {
+        return NULL;
+    }
+    GString *text = g_string_new(NULL);
+    for (enum setting setting = 0; setting < SETTING_COUNT; setting++) {
+        bool is_tuned = is_tuning(setting) && has_other(scenario, &scenario->settings, setting,
+                                                        value_with_jar(setting, 0), value_with_jar(setting, INT64_MAX));
+        if (is_tuned || (setting == SETTING_VERSION && scenario->settings.given[setting])) {
+            g_string_append_printf(text, "%s'%s'", text->len == 0 ? "the jar overrules the scenario's " : ", ",
+                                   setting_info(setting)->name);
+        }
+    }
+    return g_string_free(text, text->len == 0);
+}
+
 /* ---- refusals ---- */
 
-static char *unfit_setting(const struct scenario *scenario, const struct settings *settings)
+/* Whether a value that no jar overrules is below the default or above `most`. */
+static bool is_unfit(const struct scenario *scenario, const struct settings *settings, enum setting setting,
+                     int64_t most)
+{
+    if (is_tuning(setting) && yields_to_jar(scenario)) {
+        return settings->value[setting] != value_with_jar(setting, settings->value[setting]);
+    }
+    return has_other(scenario, settings, setting, setting_info(setting)->initial, most);
+}
+
+char *apache_servers_unfit_setting(const struct scenario *scenario, const struct settings *settings)
 {
     for (size_t i = 0; i < G_N_ELEMENTS(fixed); i++) {
         const struct setting_info *info = setting_info(fixed[i]);
-        if (has_other(scenario, settings, fixed[i], info->initial, info->initial)) {
+        if (is_unfit(scenario, settings, fixed[i], info->initial)) {
             return g_strdup_printf("Apache's server has no setting '%s'; remove it", info->name);
         }
     }
     int64_t least = setting_info(SETTING_COMMIT_LOG_COUNT)->initial;
-    if (has_other(scenario, settings, SETTING_COMMIT_LOG_COUNT, least, INT64_MAX)) {
+    if (is_unfit(scenario, settings, SETTING_COMMIT_LOG_COUNT, INT64_MAX)) {
         return g_strdup_printf("Apache's server ignores a 'commitLogCount' below %d; remove it", (int)least);
     }
     bool lacks_file_system = settings->given[SETTING_FILE_SYSTEM] && settings->value[SETTING_FILE_SYSTEM] == 0;
@@ -191,7 +263,7 @@ bool apache_servers_prepare(struct ensemble *ensemble, const struct scenario *sc
     }
     ensemble->has_both_servers = has_other(scenario, settings, SETTING_APACHE, 1, INT64_MAX);
     const char *why = obstacle(ensemble, scenario, options, timeless);
-    g_autofree char *setting = unfit_setting(scenario, settings);
+    g_autofree char *setting = apache_servers_unfit_setting(scenario, settings);
     if (why != NULL || setting != NULL) {
         return refuse(scenario, why != NULL ? why : setting, error);
     }
@@ -201,7 +273,7 @@ bool apache_servers_prepare(struct ensemble *ensemble, const struct scenario *sc
 
 /* ---- the record ---- */
 
-void apache_servers_describe(const struct ensemble *ensemble, struct record *record)
+void apache_servers_describe(const struct ensemble *ensemble, const struct scenario *scenario, struct record *record)
 {
     for (guint i = 0; i < ensemble->jars->len; i++) {
         const struct apache_jar *jar = ensemble->jars->pdata[i];
@@ -210,6 +282,10 @@ void apache_servers_describe(const struct ensemble *ensemble, struct record *rec
                             (int)(jar->release / 100 % 100), (int)(jar->release % 100), jar->file, jar->hash, jar->jdk);
         g_autofree char *line = printable_line(text);
         record_warn(record, WARNING_NOTE, "%s", line);
+    }
+    g_autofree char *overruled = apache_servers_overruled(scenario, &ensemble->settings);
+    if (overruled != NULL) {
+        record_warn(record, WARNING_NOTE, "%s", overruled);
     }
     if (ensemble->settings.value[SETTING_ACCEPT] != 0) {
         record_observe(

@@ -14,12 +14,24 @@ bool apache_servers_asked(const struct scenario *scenario, const struct settings
 /* Keeps chaos from drawing what Apache's server has no setting for. */
 void apache_servers_fix_settings(struct settings *settings);
 
+/* A scenario with random faults may tune zksim's own server.  A jar among the options overrules that, and the record
+ * says so.  These two put the jar's values into the scenario's `settings`, and into a change of `configure`. */
+void apache_servers_overrule(const struct scenario *scenario, const struct settings *overruling,
+                             struct settings *settings);
+int64_t apache_servers_overrule_change(const struct ensemble *ensemble, int64_t change);
+
+/* Names those settings in a new string, or returns NULL. */
+char *apache_servers_overruled(const struct scenario *scenario, const struct settings *overruling);
+
+/* Says which of the settled settings no jar can have, in a new string, or returns NULL. */
+char *apache_servers_unfit_setting(const struct scenario *scenario, const struct settings *settings);
+
 /* After the settings are settled: opens the jars, and refuses what cannot apply.  Does nothing without such servers. */
 bool apache_servers_prepare(struct ensemble *ensemble, const struct scenario *scenario,
                             const struct simulation_options *options, bool timeless, GError **error);
 
 /* At the start, names each jar, its hash and the JDK.  At the end, names each hook that did not fit. */
-void apache_servers_describe(const struct ensemble *ensemble, struct record *record);
+void apache_servers_describe(const struct ensemble *ensemble, const struct scenario *scenario, struct record *record);
 void apache_servers_warn(struct record *record);
 
 /* These two are as server_show_tree() and server_inventory(), for a running server of either kind. */

@@ -1,6 +1,7 @@
 #include "sim/run/configure.h"
 
 #include "protocol/flaw_history.h"
+#include "sim/run/apache_servers.h"
 #include "sim/scenario/scenario_configure.h"
 #include "sim/time/server_setting.h"
 #include "sim/time/setting_spelling.h"
@@ -125,7 +126,8 @@ void configure_patience(const struct ensemble *ensemble, struct observation *sai
 struct fault configure_fault(const struct ensemble *ensemble, const struct scenario_change *change,
                              const struct node_set *nodes)
 {
-    struct fault fault = {.kind = FAULT_CONFIGURE, .a = *nodes, .value = change->value};
+    struct fault fault = {
+        .kind = FAULT_CONFIGURE, .a = *nodes, .value = apache_servers_overrule_change(ensemble, change->value)};
     for (uint64_t left = change->servers; left != 0; left &= left - 1) {
         node_set_add(&fault.b, ensemble->servers[__builtin_ctzll(left) - 1]);
     }
@@ -182,5 +184,5 @@ char *configure_argument(const struct ensemble *ensemble, const struct scenario_
         g_string_append_printf(ids, "%s%" G_GINT64_FORMAT, ids->len == 0 ? "" : ",",
                                scenario_members_id(&ensemble->members, (uint32_t)__builtin_ctzll(left)));
     }
-    return scenario_change_argument(change->value, ids->str);
+    return scenario_change_argument(apache_servers_overrule_change(ensemble, change->value), ids->str);
 }

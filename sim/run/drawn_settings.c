@@ -32,6 +32,7 @@ static void collect_settings(const struct scenario *scenario, const struct setti
                              struct settings *settings)
 {
     *settings = scenario->settings;
+    apache_servers_overrule(scenario, overruling, settings);
     overrule(settings, overruling);
     settings->given[SETTING_NETWORK] |=
         scenario->datacenters.count > 0; /* chaos would draw one on top of their latencies */

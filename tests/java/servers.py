@@ -85,6 +85,23 @@ def test_refusals():
     has(guard(2, APACHE, "--base", JAR, "--flaw=zk-4643"), "do not apply")
 
 
+def test_a_jar_overrules_the_tuning_of_random_scenarios():
+    lines = ("servers 1", "set version 3.9", "set finalizeWait 20ms", "run for 1s")
+    has(call(2, "run", scenario(*lines), APACHE), "no setting 'finalizeWait'")
+    name = scenario(*lines, "every 100..200ms configure server 1 snapStep=1", "at 500ms crash server 1 for 10ms")
+    has(call(2, "run", name, APACHE, "--set=finalizeWait=1s"), "no setting 'finalizeWait'")
+    needs(IS_SLOW)
+    text = call(0, "sweep", name, APACHE, "--seeds=1", "-j1", "--format=json")
+    has(text, "a.scn: the jar overrules", "note: the jar overrules", "'version'", "'finalizeWait'", "'snapStep'")
+
+
+def test_the_chaos_of_the_library():
+    needs(os.environ.get("ZKSIM_SLOW") == "2")
+    library = Path(__file__).resolve().parents[2] / "scenarios"
+    files = sorted(set(library.glob("chaos*.scn")) - {library / "chaos-commit.scn"})
+    call(0, "sweep", *files, APACHE, "--seeds=1", "-j1", "--set=accept=all")
+
+
 def test_wrong_paths():
     needs(IS_SLOW)
     (FOLDER / "unbuilt/zookeeper-server").mkdir(parents=True)

@@ -13,6 +13,7 @@
 #include "sim/cmd/sweep/sweep_report.h"
 #include "sim/host/interrupt.h"
 #include "sim/host/terminal.h"
+#include "sim/run/apache_servers.h"
 #include "sim/text/colour.h"
 #include "sim/text/plural.h"
 #include "sim/words/output_folder.h"
@@ -225,6 +226,10 @@ static bool check_scenarios(const struct sweep *sweep, const struct run_options 
             saved_tell(scenario->name, simulation_of_scenario(scenario));
             warn_of_seeds(&sweep->campaign.seeds, scenario, sweep->job.scenarios[i]);
             tell_release(scenario, options, release);
+            g_autofree char *overruled = apache_servers_overruled(scenario, &options->settings);
+            if (overruled != NULL) {
+                g_printerr("zksim: %s: %s\n", sweep->job.scenarios[i], overruled);
+            }
         }
         scenario_free(scenario);
         if (!ok) {

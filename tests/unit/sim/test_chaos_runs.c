@@ -1,6 +1,9 @@
 /* The kinds of run of `chaos runs=`: their shares, their lengths, and what they leave alone. */
+#include <glob.h>
 #include <string.h>
 
+#include "checker/runs/run_options.h"
+#include "sim/run/apache_servers.h"
 #include "sim/run/drawn_settings.h"
 #include "tests/support/test.h"
 
@@ -125,6 +128,25 @@ static void most_runs_with_a_jar_damp_votes(void)
     CHECK_INT(count_damped(""), 0);
 }
 
+static void the_library_suits_every_jar(void)
+{
+    struct settings jar;
+    settings_default(&jar);
+    CHECK(settings_set(&jar, SETTING_APACHE, "/") == SETTING_OK);
+    glob_t files;
+    CHECK(glob("scenarios/chaos*.scn", 0, NULL, &files) == 0);
+    for (size_t i = 0; i < files.gl_pathc; i++) {
+        for (uint64_t seed = 1; seed <= 40; seed++) {
+            struct drawn drawn = {.scenario = scenario_load(files.gl_pathv[i], seed, run_vocabulary(), NULL)};
+            drawn_settings_settle(drawn.scenario, &jar, seed, &drawn.settings, &drawn.knobs);
+            g_autofree char *refusal = apache_servers_unfit_setting(drawn.scenario, &drawn.settings);
+            CHECK(refusal == NULL && !drawn.settings.given[SETTING_VERSION]);
+            scenario_free(drawn.scenario);
+        }
+    }
+    globfree(&files);
+}
+
 static const struct test_case cases[] = {
     {"cheap kinds get most seeds, and a tenth keep the whole quiet phase", cheap_kinds_get_most_seeds},
     {"only the faults are shortened, and the kind is told", only_the_faults_are_shortened},
@@ -133,6 +155,7 @@ static const struct test_case cases[] = {
     {"impossible kinds are refused", impossible_kinds_are_refused},
     {"large runs have many of something", large_runs_have_many_of_something},
     {"most runs with a jar damp votes, and no others do", most_runs_with_a_jar_damp_votes},
+    {"no jar refuses a setting of the library's chaos", the_library_suits_every_jar},
     {NULL, NULL},
 };
 
