@@ -6,6 +6,7 @@
 #include "sim/host/lost.h"
 #include "sim/host/scratch.h"
 #include "sim/host/status.h"
+#include "sim/text/json.h"
 #include "sim/text/json_read.h"
 #include "sim/words/folder.h"
 
@@ -280,6 +281,12 @@ double changed_code_reach(const struct changed_code *code, const void *subject)
     return all > 0 ? reached / all : 1;
 }
 
+/* The search runs without flaws, so the test for one has only one outcome. */
+static bool has_spare_branch(const char *text)
+{
+    return strstr(text, "FLAW_") != NULL;
+}
+
 static void add_source(const struct source *source, struct changed_sum *sum)
 {
     bool continues = false; /* The last line with code never ran, and every line since then is changed. */
@@ -294,9 +301,8 @@ static void add_source(const struct source *source, struct changed_sum *sum)
         for (guint k = 1; k < sites->len; k++) {
             taken += g_array_index(sites, struct site, k).jobs > 0;
         }
-        /* The search runs without flaws, so the test for one has only one outcome. */
         unsigned due = sites->len - 1;
-        due -= due > taken && strstr(source->texts[i], "FLAW_") != NULL;
+        due -= due > taken && has_spare_branch(source->texts[i]);
         sum->lines++;
         sum->lines_run += has_run;
         sum->branches += due;
@@ -320,4 +326,53 @@ struct changed_sum changed_code_sum(const struct changed_code *code)
         add_source(code->sources->pdata[i], &sum);
     }
     return sum;
+}
+
+/* ---- JSON ---- */
+
+void changed_sum_json(const struct changed_sum *sum, GString *out)
+{
+    json_uint(out, "lines", sum->lines);
+    json_uint(out, "lines_run", sum->lines_run);
+    json_uint(out, "branches", sum->branches);
+    json_uint(out, "branches_run", sum->branches_run);
+    json_array(out, "not_exercised");
+    for (guint i = 0; i < sum->missed->len; i++) {
+        const struct missed_code *missed = &g_array_index(sum->missed, struct missed_code, i);
+        json_object(out, NULL);
+        json_string(out, "kind", missed->is_branch ? "branch" : "lines");
+        json_string(out, "file", missed->file);
+        json_string(out, "text", missed->text);
+        json_uint(out, "first", missed->first);
+        json_uint(out, "last", missed->last);
+        json_object_end(out);
+    }
+    json_array_end(out);
+}
+
+void changed_code_json(const struct changed_code *code, GString *out)
+{
+    json_array(out, "places");
+    for (guint i = 0; i < code->sources->len; i++) {
+        const struct source *source = code->sources->pdata[i];
+        for (guint line = 0; line < source->count; line++) {
+            const GArray *sites = source->lines[line].sites;
+            if (sites == NULL) {
+                continue;
+            }
+            g_autoptr(GString) branches = g_string_new(NULL);
+            for (guint k = 1; k < sites->len; k++) {
+                g_string_append(branches, g_array_index(sites, struct site, k).jobs > 0 ? "1" : "0");
+            }
+            json_object(out, NULL);
+            json_string(out, "file", source->path);
+            json_string(out, "text", source->texts[line]);
+            json_uint(out, "line", line + 1);
+            json_uint(out, "runs", g_array_index(sites, struct site, 0).jobs);
+            json_string(out, "branches", branches->str);
+            json_uint(out, "spare_branches", has_spare_branch(source->texts[line]));
+            json_object_end(out);
+        }
+    }
+    json_array_end(out);
 }

@@ -53,4 +53,8 @@ double changed_code_reach(const struct changed_code *code, const void *subject);
 
 struct changed_sum changed_code_sum(const struct changed_code *code);
 
+/* These write members of an object: those of the sum, and "places" with each changed line of the sources. */
+void changed_sum_json(const struct changed_sum *sum, GString *out);
+void changed_code_json(const struct changed_code *code, GString *out);
+
 #endif

@@ -144,6 +144,10 @@ static bool add_changed_code(struct guard *guard)
     }
     guard->exercised = guard->jars != NULL ? guard_jars_sum(guard) : changed_code_sum(guard->changed);
     guint missed = guard->exercised.missed->len;
+    if (missed > 0 && guard->shards > 1) { /* Another shard may have run it, so `merge` judges that. */
+        outcome_gap(&guard->outcome, GAP_NOTHING_TO_CHECK, STATUS_AS_EXPECTED, GUARD_SHARD_MISSES);
+        return false;
+    }
     if (missed > 0) {
         outcome_gap(&guard->outcome, GAP_NOTHING_TO_CHECK, status, "changed code never ran in %s",
                     COUNTED(missed, "place"));

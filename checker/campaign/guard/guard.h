@@ -9,6 +9,7 @@
  *   changed_code.c  measures which changed lines the jobs ran
  *   failure.c   shrinks what was found, and tries it with the base
  *   base.c      finds the version before the change, and compares with it
+ *   shard.h     joins the results of several machines
  *   copies.c    bounds the number of revisions in the cache
  *   conclusion.c  adds up what was checked and left out
  *
@@ -116,6 +117,11 @@ struct guard_base {
 
 enum guard_result { GUARD_BROKE, GUARD_INCOMPLETE, GUARD_NOT_EXERCISED, GUARD_NOT_COMPARED, GUARD_SAME, GUARD_CHANGED };
 
+extern const char *const guard_result_names[GUARD_CHANGED + 1];
+
+#define GUARD_SHARD_SEEDS UINT64_C(1000000000) /* lie between the first seeds of two shards */
+#define GUARD_SHARD_MISSES "some changed code did not run in this shard"
+
 struct guard_jars;
 
 struct guard {
@@ -124,6 +130,7 @@ struct guard {
     bool counts_cpu; /* The budget is CPU time for each of the jobs, instead of real time. */
     bool is_strict, is_verbose;
     uint64_t seed;
+    uint64_t shard, shards; /* are 0 without --shard; `seed` is the first one of this shard */
     unsigned jobs;
     unsigned wanted; /* has a bit for each part */
     bool shrinks;
@@ -136,6 +143,7 @@ struct guard {
     char *(*describe_parting)(const struct divergence *divergence); /* of a higher layer: plots/story/step_text.h */
 
     struct changed_code *changed; /* is NULL if the changed lines are not known */
+    uint64_t input_hash;          /* is that of the scenarios and their protocols */
     GPtrArray *targets;
     GPtrArray *compared;   /* holds the targets of the comparison */
     double cpu_at_start;   /* A program inherits the CPU time of the script that executes it. */

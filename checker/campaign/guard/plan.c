@@ -4,10 +4,10 @@
 #include "checker/campaign/guard/guard.h"
 #include "checker/explore/monitors/monitor.h"
 #include "checker/runs/scenario_files.h"
+#include "protocol/base/hash.h"
 #include "protocol/base/random.h"
 #include "sim/host/installed.h"
 #include "sim/plugin/exec/exec.h"
-#include "sim/words/folder.h"
 
 #define LIBRARY "scenarios"
 #define FIRST_STATES 3000
@@ -33,12 +33,24 @@ void guard_target_free(gpointer at)
     g_free(target);
 }
 
+/* It may be the installed one or that of any clone.  A user's own folder `scenarios` is none. */
+static bool is_library(const char *folder)
+{
+    g_autofree char *chaos = g_build_filename(folder, "chaos-everything.scn", NULL);
+    g_autofree char *demo = g_build_filename(folder, "demo.sh", NULL);
+    return g_file_test(chaos, G_FILE_TEST_EXISTS) && g_file_test(demo, G_FILE_TEST_EXISTS);
+}
+
 static bool is_of_library(const char *path)
 {
-    g_autofree char *installed = installed_path(LIBRARY);
-    g_autofree char *folder = realpath(installed != NULL ? installed : LIBRARY, NULL);
-    g_autofree char *file = realpath(path, NULL);
-    return folder != NULL && file != NULL && folder_holds(folder, file);
+    g_autofree char *folder = realpath(path, NULL);
+    for (char *slash; folder != NULL && (slash = strrchr(folder, '/')) != folder;) {
+        *slash = '\0';
+        if (is_library(folder)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool expects_only_fencing(const struct scenario *scenario)
@@ -94,7 +106,8 @@ static void keep_if_wanted(struct guard *guard, struct guard_target *target)
 
 static bool is_in_folder(const char *path, const char *name)
 {
-    g_autofree char *folder = g_path_get_dirname(path);
+    g_autofree char *whole = is_of_library(path) ? g_canonicalize_filename(path, NULL) : g_strdup(path);
+    g_autofree char *folder = g_path_get_dirname(whole);
     g_autofree char *last = g_path_get_basename(folder);
     return strcmp(last, name) == 0;
 }
@@ -181,6 +194,16 @@ static bool is_output(const struct guard *guard, const char *path, const char *n
     return strlen(folder) > strlen(whole) && g_str_has_prefix(file, folder) && file[strlen(folder)] == '/';
 }
 
+static void hash_input(struct guard *guard, const struct scenario *scenario)
+{
+    const struct plugin_program *program = scenario->plugins.program;
+    g_autofree char *source = NULL;
+    guard->input_hash = hash_mix(guard->input_hash, g_str_hash(scenario->text));
+    if (program != NULL && program->full_path != NULL && g_file_get_contents(program->full_path, &source, NULL, NULL)) {
+        guard->input_hash = hash_mix(guard->input_hash, g_str_hash(source));
+    }
+}
+
 static bool add_files(struct planning *planning, char *name, GError **error)
 {
     g_auto(GStrv) files = scenario_files((char *[]){name, NULL}, error);
@@ -197,6 +220,7 @@ static bool add_files(struct planning *planning, char *name, GError **error)
         if (ok) {
             (planning->guard->jars != NULL ? add_for_jars : add_scenario)(
                 planning, *file + (g_str_has_prefix(*file, "./") ? 2 : 0), scenario);
+            hash_input(planning->guard, scenario);
             ok = run_add_own(scenario, &options, error);
         }
         scenario_free(scenario);
@@ -212,8 +236,43 @@ static bool add_named(struct planning *planning, const char *name, GError **erro
 {
     g_autofree char *whole = g_strdup(name);
     g_autofree char *explored = g_build_filename(name, "explore", NULL);
-    return add_files(planning, whole, error) && (!(planning->is_library || g_file_test(explored, G_FILE_TEST_IS_DIR)) ||
-                                                 add_files(planning, explored, error));
+    return add_files(planning, whole, error) &&
+           (!g_file_test(explored, G_FILE_TEST_IS_DIR) || add_files(planning, explored, error));
+}
+
+/* A clone's library replaces the installed one.  Any other folder of that name only adds to it. */
+static bool add_library(struct planning *planning, GError **error)
+{
+    g_autofree char *installed = installed_path(LIBRARY);
+    if (installed == NULL || is_library(LIBRARY)) {
+        return add_named(planning, LIBRARY, error);
+    }
+    g_auto(GStrv) own = scenario_files((char *[]){(char[]){LIBRARY}, NULL}, NULL);
+    bool has_own = own != NULL && !g_path_is_absolute(own[0]);
+    return add_named(planning, installed, error) && (!has_own || add_named(planning, LIBRARY, error));
+}
+
+/* Other seeds add little to these.  With jars, the time suffices for only a few runs of each written scenario. */
+static bool is_done_once(const struct guard *guard, const struct guard_target *target, enum guard_part part)
+{
+    return target->part == part && target->is_of_library &&
+           (part == PART_EXPLORATIONS || target->is_reproduction || guard->jars != NULL);
+}
+
+/* Each shard keeps at least one. */
+static void keep_share(struct guard *guard, enum guard_part part)
+{
+    uint64_t count = 0;
+    for (guint i = 0; i < guard->targets->len; i++) {
+        count += is_done_once(guard, guard->targets->pdata[i], part);
+    }
+    uint64_t shares = MIN(count, guard->shards);
+    for (guint i = guard->targets->len; shares > 1 && i > 0; i--) {
+        if (is_done_once(guard, guard->targets->pdata[i - 1], part) &&
+            --count % shares != (guard->shard - 1) % shares) {
+            g_ptr_array_remove_index(guard->targets, i - 1);
+        }
+    }
 }
 
 /* A short budget leaves out the last targets.  Another seed or another change should leave out other ones. */
@@ -231,7 +290,7 @@ bool guard_plan(struct guard *guard, char **names, GError **error)
 {
     g_autoptr(GPtrArray) unplanned = g_ptr_array_new_with_free_func(guard_target_free);
     struct planning planning = {.guard = guard, .is_library = *names == NULL, .unplanned = unplanned};
-    bool ok = !planning.is_library || add_named(&planning, LIBRARY, error);
+    bool ok = !planning.is_library || add_library(&planning, error);
     for (char **name = names; ok && *name != NULL; name++) {
         ok = add_named(&planning, *name, error);
     }
@@ -250,6 +309,8 @@ bool guard_plan(struct guard *guard, char **names, GError **error)
         keep_if_wanted(guard, drawn);
     }
     if (planning.is_library) {
+        keep_share(guard, PART_SCENARIOS);
+        keep_share(guard, PART_EXPLORATIONS);
         shuffle_targets(guard);
     }
     if (ok && guard->changed_ranges != NULL) {

@@ -220,22 +220,7 @@ static void add_suspects_json(const struct guard *guard, GString *out)
 static void add_changed_code_json(const struct changed_sum *sum, GString *out)
 {
     json_object(out, "changed_code");
-    json_uint(out, "lines", sum->lines);
-    json_uint(out, "lines_run", sum->lines_run);
-    json_uint(out, "branches", sum->branches);
-    json_uint(out, "branches_run", sum->branches_run);
-    json_array(out, "not_exercised");
-    for (guint i = 0; i < sum->missed->len; i++) {
-        const struct missed_code *missed = &g_array_index(sum->missed, struct missed_code, i);
-        json_object(out, NULL);
-        json_string(out, "kind", missed->is_branch ? "branch" : "lines");
-        json_string(out, "file", missed->file);
-        json_string(out, "text", missed->text);
-        json_uint(out, "first", missed->first);
-        json_uint(out, "last", missed->last);
-        json_object_end(out);
-    }
-    json_array_end(out);
+    changed_sum_json(sum, out);
     json_object_end(out);
 }
 

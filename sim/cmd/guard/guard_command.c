@@ -9,6 +9,7 @@
 #include "plots/story/step_text.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/limit_options.h"
+#include "sim/cmd/cli/seeds.h"
 #include "sim/cmd/guard/verdict.h"
 #include "sim/host/budget.h"
 #include "sim/host/interrupt.h"
@@ -24,7 +25,7 @@
 #define FOLDER "failures"
 
 struct guard_texts {
-    char *base, *apache, *revision, *budget, *cpu, *seed, *jobs, *only, *timeout, *memory, *format;
+    char *base, *apache, *revision, *budget, *cpu, *seed, *shard, *jobs, *only, *timeout, *memory, *format;
     gboolean no_shrink, is_strict, is_verbose;
 };
 
@@ -69,8 +70,10 @@ static bool take_options(struct guard *guard, struct guard_texts *texts, struct 
               budget_parse("--memory", given_or(texts->memory, MEMORY), QUANTITY_OCTETS,
                            &guard->limits.member_memory_bytes, error) &&
               choice_number(given_or(texts->seed, "1"), "--seed", 0, UINT64_MAX / 4, &guard->seed, error) &&
+              (texts->shard == NULL || seeds_parse_shard(texts->shard, &guard->shard, &guard->shards, error)) &&
               jobs_parse(texts->jobs, POOL_JOBS_MAX, &guard->jobs, error) &&
               take_parts(texts->only, &guard->wanted, error) && compare_check_thresholds(guard->thresholds, error);
+    guard->seed += (MAX(guard->shard, 1) - 1) * GUARD_SHARD_SEEDS;
     guard->counts_cpu = ok && texts->cpu != NULL;
     guard->budget_us = budget_ns / 1000 / (guard->counts_cpu ? guard->jobs : 1);
     return ok;
@@ -142,6 +145,7 @@ int command_guard(int argc, char **argv)
          "decided",
          NULL},
         option_entry(OPTION_SEED, &texts.seed, "the first of many; default 1"),
+        option_entry(OPTION_SHARD, &texts.shard, "each has its own seeds and the whole budget"),
         option_entry(OPTION_JOBS, &texts.jobs, NULL),
         {"only", 0, 0, G_OPTION_ARG_STRING, &texts.only,
          "Run only some of the parts chaos, conformance, scenarios, explorations, drawn and compare", "PART,..."},

@@ -23,13 +23,6 @@ static const char *with_gaps(const struct guard *guard)
     return has_passed(guard) && outcome_result(&guard->outcome) != RESULT_PASSED ? " with gaps" : "";
 }
 
-static const char *const result_names[] = {[GUARD_BROKE] = "broke",
-                                           [GUARD_INCOMPLETE] = "incomplete",
-                                           [GUARD_NOT_EXERCISED] = "not exercised",
-                                           [GUARD_NOT_COMPARED] = "not compared",
-                                           [GUARD_SAME] = "same",
-                                           [GUARD_CHANGED] = "changed"};
-
 static const char *const harm_names[] = {[HARM_VIOLATION] = "violation",
                                          [HARM_EXPECTATION] = "expectation",
                                          [HARM_NEVER_SEEN] = "expectation",
@@ -58,12 +51,11 @@ static char *nothing_broke(const struct guard *guard)
     return g_strconcat(start, gaps, NULL);
 }
 
-/* Returns the notes, and the first reasons of the other gaps. */
-static GPtrArray *notes_of(const struct guard *guard, const struct check_outcome *outcome)
+GPtrArray *guard_notes(const GPtrArray *own, const struct check_outcome *outcome)
 {
     GPtrArray *notes = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 0; i < guard->notes->len; i++) {
-        g_ptr_array_add(notes, g_strdup(guard->notes->pdata[i]));
+    for (guint i = 0; own != NULL && i < own->len; i++) {
+        g_ptr_array_add(notes, g_strdup(own->pdata[i]));
     }
     for (size_t kind = 0; kind < GAP_KIND_COUNT; kind++) {
         const struct gaps *gaps = &outcome->gaps[kind];
@@ -201,12 +193,12 @@ static void add_text(const struct guard *guard, GString *out)
     }
     g_string_append_printf(out, "\nWhat ran, from seed %" G_GUINT64_FORMAT ":\n", guard->seed);
     add_work(guard, false, out);
-    g_autoptr(GPtrArray) notes = notes_of(guard, gaps_to_tell(guard));
+    g_autoptr(GPtrArray) notes = guard_notes(guard->notes, gaps_to_tell(guard));
     for (guint i = 0; i < notes->len; i++) {
         g_string_append_printf(out, "note: %s\n", (const char *)notes->pdata[i]);
     }
     g_string_append_printf(out, "\nguard %s in %.0f s%s: %s", has_passed(guard) ? "passed" : "FAILED",
-                           seconds_of(guard), with_gaps(guard), result_names[guard->result]);
+                           seconds_of(guard), with_gaps(guard), guard_result_names[guard->result]);
     if (guard->failure != NULL) { /* The top may have scrolled out of sight. */
         g_string_append_printf(out, " (%s)", guard_subject(guard->failure));
     }
@@ -258,7 +250,7 @@ static void add_failure_markdown(const struct guard_failure *failure, GString *o
 static void add_markdown(const struct guard *guard, GString *out)
 {
     g_string_append_printf(out, "## zksim guard %s%s: %s\n\n", has_passed(guard) ? "passed" : "failed",
-                           with_gaps(guard), result_names[guard->result]);
+                           with_gaps(guard), guard_result_names[guard->result]);
     if (guard->failure != NULL) {
         add_failure_markdown(guard->failure, out);
     } else {
@@ -276,7 +268,7 @@ static void add_markdown(const struct guard *guard, GString *out)
     g_string_append(out, "### What ran\n\n");
     add_work(guard, true, out);
     g_string_append_c(out, '\n');
-    g_autoptr(GPtrArray) notes = notes_of(guard, gaps_to_tell(guard));
+    g_autoptr(GPtrArray) notes = guard_notes(guard->notes, gaps_to_tell(guard));
     for (guint i = 0; i < notes->len; i++) {
         add_paragraph(out, "Note: ", notes->pdata[i]);
     }
@@ -307,9 +299,8 @@ static void add_failure_json(const struct guard_failure *failure, GString *out)
     json_object_end(out);
 }
 
-static void add_part_json(const struct guard *guard, enum guard_part part, GString *out)
+void guard_part_json(enum guard_part part, struct part_sum sum, double cpu_seconds, GString *out)
 {
-    struct part_sum sum = guard_sum(guard, part);
     json_object(out, NULL);
     json_string(out, "part", guard_part_names[part]);
     json_bool(out, "checked", sum.has_checked);
@@ -318,14 +309,27 @@ static void add_part_json(const struct guard *guard, enum guard_part part, GStri
     json_uint(out, "runs", sum.runs);
     json_uint(out, "complete", sum.complete);
     json_uint(out, "states", sum.states);
-    json_double(out, "cpu_seconds", "%.1f", guard->cpu_seconds[part]);
+    json_double(out, "cpu_seconds", "%.1f", cpu_seconds);
     json_object_end(out);
+}
+
+static void add_shard_json(const struct guard *guard, GString *out)
+{
+    g_autoptr(GString) failure = g_string_new(NULL);
+    g_autoptr(GString) comparison = g_string_new(NULL);
+    if (guard->failure != NULL) {
+        add_failure_text(guard, failure);
+    }
+    if (guard->comparison != NULL && tells_comparison(guard)) {
+        comparison_text(guard->comparison, comparison);
+    }
+    guard_shard_json(guard, failure->str, comparison->str, out);
 }
 
 static void add_json(const struct guard *guard, GString *out)
 {
     json_object(out, NULL);
-    json_string(out, "result", result_names[guard->result]);
+    json_string(out, "result", guard_result_names[guard->result]);
     json_bool(out, "passed", has_passed(guard));
     if (guard->failure != NULL) {
         add_failure_json(guard->failure, out);
@@ -341,16 +345,19 @@ static void add_json(const struct guard *guard, GString *out)
     guard_changes_json(guard, out);
     json_array(out, "parts");
     for (enum guard_part part = 0; part < PART_COMPARE; part++) {
-        add_part_json(guard, part, out);
+        guard_part_json(part, guard_sum(guard, part), guard->cpu_seconds[part], out);
     }
     json_array_end(out);
-    g_autoptr(GPtrArray) notes = notes_of(guard, &guard->outcome);
+    g_autoptr(GPtrArray) notes = guard_notes(guard->notes, &guard->outcome);
     json_strings(out, "notes", notes);
     outcome_json(out, &guard->outcome);
     json_uint(out, "seed", guard->seed);
     json_string(out, "version", program_version);
     json_double(out, "seconds", "%.1f", seconds_of(guard));
     json_double(out, "cpu_seconds", "%.1f", guard_cpu_seconds(guard));
+    if (guard->shards > 0) {
+        add_shard_json(guard, out);
+    }
     json_line_end(out);
 }
 

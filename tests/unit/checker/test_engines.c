@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "checker/campaign/drawn/drawn.h"
+#include "checker/campaign/merge/merge.h"
 #include "checker/campaign/run_regression.h"
-#include "checker/campaign/sweep/merge.h"
 #include "checker/campaign/sweep/sweep.h"
 #include "checker/campaign/sweep/sweep_json.h"
 #include "checker/shrink/reruns/attempt.h"

@@ -1,11 +1,12 @@
 /* merge.h -- The JSON results of a sweep's shards become those of the whole sweep, byte for byte.
  *
  * What is missing makes the result incomplete.  What is given twice, cut short or not ours is refused, because it would
- * count wrongly.
+ * count wrongly.  The same holds for guard's shards.
  */
-#ifndef CHECKER_CAMPAIGN_SWEEP_MERGE_H
-#define CHECKER_CAMPAIGN_SWEEP_MERGE_H
+#ifndef CHECKER_CAMPAIGN_MERGE_MERGE_H
+#define CHECKER_CAMPAIGN_MERGE_MERGE_H
 
+#include "checker/campaign/guard/shard.h"
 #include "checker/campaign/sweep/sweep_summary.h"
 
 /* A line about one run; sorted by scenario, in the order they were first named, then by seed. */
@@ -22,8 +23,9 @@ struct merge {
     GPtrArray *scenarios;
     GArray *runs; /* struct run_line */
     struct sweep_summary summary;
-    GPtrArray *part_files; /* for each part of the summary the file that it comes from */
-    const char *old_file;  /* one that does not say which part it is; NULL: all do */
+    GPtrArray *part_files;   /* for each part of the summary the file that it comes from */
+    const char *old_file;    /* one that does not say which part it is; NULL: all do */
+    struct shard_sum *guard; /* If it has shards, `summary` says only which ones are there. */
     unsigned summaries;
     uint32_t simulation;         /* of all shards; 0: none has told yet */
     const char *simulation_file; /* the first that did */

@@ -1,4 +1,4 @@
-#include "checker/campaign/sweep/merge.h"
+#include "checker/campaign/merge/merge.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -48,6 +48,22 @@ static bool check_simulation(struct merge *merge, const char *path, GError **err
         return false;
     }
     merge->summary.simulation = merge->simulation;
+    return true;
+}
+
+static bool read_guard(struct merge *merge, struct file_reader *reader, const char *text, GError **error)
+{
+    const struct guard_shard *shard = shard_sum_add(merge->guard, text, reader->path, error);
+    if (shard == NULL) {
+        g_prefix_error(error, "%s:%u: ", reader->path, reader->line);
+        return false;
+    }
+    struct sweep_part *part = g_new(struct sweep_part, 1);
+    *part = (struct sweep_part){
+        .scenarios = g_new0(char *, 1), .options = g_strdup(""), .shard = shard->number, .shards = shard->count};
+    g_ptr_array_add(merge->summary.parts, part);
+    g_ptr_array_add(merge->part_files, (gpointer)(uintptr_t)reader->path);
+    reader->summaries++;
     return true;
 }
 
@@ -117,7 +133,7 @@ static bool read_lines(struct merge *merge, struct file_reader *reader, FILE *fi
             g_prefix_error(error, "%s:%u: ", reader->path, reader->line);
             ok = false;
         } else if (*start != '\0') {
-            ok = read_line(merge, reader, start, error);
+            ok = (shard_is_of_guard(start) ? read_guard : read_line)(merge, reader, start, error);
         }
     }
     g_string_free(text, TRUE);
@@ -367,11 +383,17 @@ bool merge_read(struct merge *merge, char *const *paths, GError **error)
     merge->runs = g_array_new(FALSE, FALSE, sizeof(struct run_line));
     merge->part_files = g_ptr_array_new();
     g_array_set_clear_func(merge->runs, clear_run);
+    merge->guard = shard_sum_new();
     sweep_summary_init(&merge->summary);
     for (; *paths != NULL; paths++) {
         if (!read_file(merge, *paths, error)) {
             return false;
         }
+    }
+    if (merge->guard->shards->len > 0 && merge->summaries + merge->runs->len > 0) {
+        g_set_error(error, USAGE_ERROR, 0, "%s is from guard, but other shards are from a sweep; merge them separately",
+                    ((const struct guard_shard *)merge->guard->shards->pdata[0])->file);
+        return false;
     }
     order_scenarios(merge);
     g_array_sort(merge->runs, compare_runs);
@@ -380,6 +402,9 @@ bool merge_read(struct merge *merge, char *const *paths, GError **error)
         return true;
     }
     join(merge);
+    if (merge->guard->shards->len > 0) {
+        shard_sum_conclude(merge->guard, merge->summary.incomplete);
+    }
     check_coverage(merge);
     failures_sort(merge->summary.differences);
     for (guint i = 0; i < merge->runs->len; i++) {
@@ -395,5 +420,6 @@ void merge_clear(struct merge *merge)
     g_ptr_array_free(merge->scenarios, TRUE);
     g_array_free(merge->runs, TRUE);
     g_ptr_array_free(merge->part_files, TRUE);
+    shard_sum_free(merge->guard);
     sweep_summary_clear(&merge->summary);
 }

@@ -1,11 +1,12 @@
 /* zksim merge: its options, and how it prints the joined shards. */
 #include <stdio.h>
 
-#include "checker/campaign/sweep/merge.h"
+#include "checker/campaign/merge/merge.h"
+#include "sim/cmd/guard/verdict.h"
 #include "sim/cmd/sweep/ci.h"
 #include "sim/text/colour.h"
 
-static int print_merged(struct merge *merge, enum ci_service ci, bool is_verbose)
+static int print_merged(struct merge *merge, const struct ci_format *format, bool is_verbose)
 {
     saved_tell(merge->simulation_file, merge->simulation);
     for (guint i = 0; i < merge->remarks->len; i++) {
@@ -15,8 +16,18 @@ static int print_merged(struct merge *merge, enum ci_service ci, bool is_verbose
     if (merge->has_double) {
         return STATUS_BROKEN;
     }
+    if (merge->guard->shards->len > 0) {
+        guard_print_merged(merge->guard, format, is_verbose);
+        if (merge->summary.incomplete != NULL) {
+            fprintf(stderr, "zksim: incomplete: %s\n", merge->summary.incomplete);
+        }
+        return (int)outcome_status(&merge->guard->outcome);
+    }
+    if (format->format == FORMAT_JUNIT || format->is_markdown) {
+        return command_usage("merge", "use --format text or --format json");
+    }
     GError *error = NULL;
-    if (!ci_write_page(ci, &merge->summary, &error)) {
+    if (!ci_write_page(format->service, &merge->summary, &error)) {
         command_lose_output(&merge->summary.ending, error);
     }
     g_autoptr(GString) out = g_string_new(NULL);
@@ -26,7 +37,7 @@ static int print_merged(struct merge *merge, enum ci_service ci, bool is_verbose
         }
         sweep_summary_json(&merge->summary, out);
     } else {
-        ci_add_summary(ci, &merge->summary, is_verbose, out);
+        ci_add_summary(format->service, &merge->summary, is_verbose, out);
     }
     g_autofree char *coloured = !merge->keeps_lines && colour_is_wanted(stdout) ? colour_verdicts(out->str) : NULL;
     fputs(coloured != NULL ? coloured : out->str, stdout);
@@ -42,25 +53,27 @@ int command_merge(int argc, char **argv)
     char *format_text = NULL;
     gboolean is_verbose = FALSE;
     const GOptionEntry entries[] = {
-        option_entry(OPTION_FORMAT, &format_text, "text (default), json, github or gitlab"),
+        option_entry(OPTION_FORMAT, &format_text,
+                     "text (default), json, github or gitlab; for guard's shards, any format of guard"),
         option_entry(OPTION_VERBOSE, &is_verbose, NULL),
         {0},
     };
     int status;
-    enum format format;
-    enum ci_service ci;
+    struct ci_format format;
     GError *error = NULL;
     if (command_parse(&argc, &argv, "FILE...",
-                      "Joins the results that a sweep's shards printed with --format json. With --format json, the "
-                      "output is the same as the whole sweep's.",
+                      "Joins the results that the shards of a sweep or of guard printed with --format json. With "
+                      "--format json, a "
+                      "sweep's output is the same as the whole sweep's.",
                       entries, &status)) {
-        if (!ci_take_format(&format_text, &ci, &error) || !run_parse_format(format_text, &format, &error)) {
+        if (!ci_take_format_or_markdown(&format_text, &format, &error)) {
             status = command_fail(error);
-        } else if (argc < 2 || format == FORMAT_JUNIT) {
-            status = command_usage("merge", argc < 2 ? "expected a FILE" : "use --format text or --format json");
+        } else if (argc < 2) {
+            status = command_usage("merge", "expected a FILE");
         } else {
-            struct merge merge = {.keeps_lines = format == FORMAT_JSON};
-            status = merge_read(&merge, argv + 1, &error) ? print_merged(&merge, ci, is_verbose) : command_fail(error);
+            struct merge merge = {.keeps_lines = format.format == FORMAT_JSON};
+            status =
+                merge_read(&merge, argv + 1, &error) ? print_merged(&merge, &format, is_verbose) : command_fail(error);
             merge_clear(&merge);
         }
     }

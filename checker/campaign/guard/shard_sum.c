@@ -1,0 +1,381 @@
+#include "checker/campaign/guard/shard.h"
+#include "protocol/base/ensure.h"
+#include "sim/text/json_read.h"
+#include "sim/text/plural.h"
+
+#define SHARDS_MAX 1000000U
+
+const char *const guard_result_names[] = {[GUARD_BROKE] = "broke",
+                                          [GUARD_INCOMPLETE] = "incomplete",
+                                          [GUARD_NOT_EXERCISED] = "not exercised",
+                                          [GUARD_NOT_COMPARED] = "not compared",
+                                          [GUARD_SAME] = "same",
+                                          [GUARD_CHANGED] = "changed"};
+
+static void free_shard(gpointer at)
+{
+    struct guard_shard *shard = at;
+    g_string_free(shard->buffer, TRUE);
+    outcome_clear(&shard->outcome);
+    outcome_clear(&shard->unusual);
+    g_free(shard);
+}
+
+static void clear_place(gpointer at)
+{
+    struct shard_place *place = at;
+    g_free(place->file);
+    g_free(place->text);
+    g_free(place->branches);
+}
+
+struct shard_sum *shard_sum_new(void)
+{
+    struct shard_sum *sum = g_new(struct shard_sum, 1);
+    *sum = (struct shard_sum){.shards = g_ptr_array_new_with_free_func(free_shard),
+                              .result = GUARD_SAME,
+                              .failed = g_array_new(FALSE, FALSE, sizeof(struct bytes)),
+                              .differences = g_array_new(FALSE, FALSE, sizeof(struct bytes)),
+                              .lost_points = g_array_new(FALSE, FALSE, sizeof(struct bytes)),
+                              .policies = policies_new(),
+                              .places = g_array_new(FALSE, FALSE, sizeof(struct shard_place))};
+    g_array_set_clear_func(sum->places, clear_place);
+    return sum;
+}
+
+void shard_sum_free(struct shard_sum *sum)
+{
+    g_ptr_array_unref(sum->shards);
+    g_ptr_array_unref(sum->policies);
+    g_array_unref(sum->failed);
+    g_array_unref(sum->differences);
+    g_array_unref(sum->lost_points);
+    g_array_unref(sum->places);
+    g_clear_pointer(&sum->exercised.missed, g_array_unref);
+    outcome_clear(&sum->outcome);
+    outcome_clear(&sum->unusual);
+    g_free(sum);
+}
+
+/* ---- reading ---- */
+
+static bool says(struct bytes object, const char *name, const char *text)
+{
+    g_autofree char *own = json_get_text(object, name);
+    return g_strcmp0(own, text) == 0;
+}
+
+static bool agree(struct bytes one, struct bytes other, const char *name)
+{
+    g_autofree char *text = json_get_text(one, name);
+    return text != NULL ? says(other, name, text) : bytes_equal(json_member(one, name), json_member(other, name));
+}
+
+bool shard_is_of_guard(const char *line)
+{
+    return g_str_has_prefix(line, "{\"result\":") || strstr(line, "\"lost_points\":") != NULL;
+}
+
+/* Returns false if the earlier shards have other places. */
+static bool add_places(struct shard_sum *sum, const struct guard_shard *shard)
+{
+    struct bytes places = json_member(sum->has_jars ? json_member(shard->json, "changed_code") : shard->own, "places");
+    const char *key = sum->has_jars ? "method" : "text";
+    bool is_first = sum->places->len == 0;
+    guint count = 0;
+    for (struct json_item item = {0}; json_next(places, &item); count++) {
+        g_autofree char *branches = json_text_or_empty(item.value, "branches");
+        if (is_first) {
+            const struct shard_place first = {json_text_or_empty(item.value, "file"),
+                                              json_text_or_empty(item.value, key), json_get_uint(item.value, "line"),
+                                              .branches = g_strdup(branches),
+                                              .spare_branches = json_get_uint(item.value, "spare_branches")};
+            g_array_append_val(sum->places, first);
+        }
+        struct shard_place *place =
+            count < sum->places->len ? &g_array_index(sum->places, struct shard_place, count) : NULL;
+        if (place == NULL || place->line != json_get_uint(item.value, "line") || !says(item.value, key, place->text) ||
+            strlen(branches) != strlen(place->branches)) {
+            return false;
+        }
+        place->runs += json_get_uint(item.value, "runs");
+        place->holds += json_get_uint(item.value, "holds");
+        for (size_t i = 0; branches[i] != '\0'; i++) {
+            place->branches[i] = (char)MAX(place->branches[i], branches[i]);
+        }
+    }
+    return count == 0 || count == sum->places->len;
+}
+
+/* Names what two shards must have in common and do not, in a new string, or returns NULL. */
+static char *mismatch_of(const struct guard_shard *one, const struct guard_shard *other)
+{
+    struct bytes common = json_member(one->own, "common");
+    for (struct json_item item = {0}; json_next(common, &item);) {
+        g_autofree char *name = json_copy_text(json_name(&item));
+        if (name != NULL && !agree(common, json_member(other->own, "common"), name)) {
+            return g_steal_pointer(&name);
+        }
+    }
+    return g_strdup(agree(one->json, other->json, "version") ? NULL : "version of zksim");
+}
+
+static bool read_shard(struct guard_shard *shard)
+{
+    shard->own = json_member(shard->json, "shard");
+    shard->number = json_get_uint(shard->own, "number");
+    shard->count = json_get_uint(shard->own, "of");
+    while (shard->result < GUARD_CHANGED && !says(shard->json, "result", guard_result_names[shard->result])) {
+        shard->result++;
+    }
+    return says(shard->json, "result", guard_result_names[shard->result]) && shard->number >= 1 &&
+           shard->number <= shard->count && shard->count <= SHARDS_MAX &&
+           json_is_object(json_member(shard->own, "common")) && outcome_from_json(shard->json, &shard->outcome) &&
+           outcome_from_json(shard->own, &shard->unusual) && shard->outcome.failed <= UINT32_MAX &&
+           (shard->result > GUARD_INCOMPLETE || outcome_status(&shard->outcome) != STATUS_AS_EXPECTED);
+}
+
+const struct guard_shard *shard_sum_add(struct shard_sum *sum, const char *line, const char *file, GError **error)
+{
+    struct guard_shard *shard = g_new(struct guard_shard, 1);
+    *shard = (struct guard_shard){.buffer = g_string_new(NULL), .file = file};
+    shard->json = json_parse(line, strlen(line), shard->buffer);
+    g_ptr_array_add(sum->shards, shard);
+    if (!read_shard(shard)) {
+        g_set_error_literal(error, USAGE_ERROR, 0,
+                            shard->json.data == NULL
+                                ? "the result is truncated or damaged; was this shard stopped early?"
+                                : "this is not a result of 'zksim guard --shard K/M --format json'");
+        return NULL;
+    }
+    const struct guard_shard *first = sum->shards->pdata[0];
+    sum->has_jars = json_member(json_member(first->own, "common"), "--apache").data != NULL;
+    g_autofree char *mismatch = mismatch_of(first, shard);
+    if (mismatch != NULL || !add_places(sum, shard)) {
+        g_set_error(error, USAGE_ERROR, 0, "this shard and %s differ in their %s; run all shards in the same way",
+                    first->file, mismatch != NULL ? mismatch : "changed code");
+        return NULL;
+    }
+    return shard;
+}
+
+/* ---- each finding once ---- */
+
+static void add_once(GArray *all, struct bytes one, bool (*covers)(struct bytes kept, struct bytes other))
+{
+    for (guint i = 0; i < all->len; i++) {
+        if (covers(g_array_index(all, struct bytes, i), one)) {
+            return;
+        }
+    }
+    for (guint i = all->len; i > 0; i--) {
+        if (covers(one, g_array_index(all, struct bytes, i - 1))) {
+            g_array_remove_index(all, i - 1);
+        }
+    }
+    g_array_append_val(all, one);
+}
+
+static bool covers_failure(struct bytes kept, struct bytes other)
+{
+    return agree(json_member(kept, "shard"), json_member(other, "shard"), "subject");
+}
+
+static bool covers_point(struct bytes kept, struct bytes other)
+{
+    return agree(kept, other, "scenario");
+}
+
+static bool confirms(struct bytes difference)
+{
+    return !says(difference, "result", "undecided") && !says(difference, "result", "mended");
+}
+
+static bool covers_difference(struct bytes kept, struct bytes other)
+{
+    bool covers = agree(kept, other, "result") || (confirms(kept) && says(other, "result", "undecided"));
+    bool has_failures = false;
+    for (struct json_item failure = {0}; covers && json_next(json_member(other, "failures"), &failure);) {
+        has_failures = true;
+        covers = false;
+        for (struct json_item own = {0}; json_next(json_member(kept, "failures"), &own);) {
+            covers |= agree(own.value, failure.value, "signature");
+        }
+    }
+    return covers && (has_failures || agree(kept, other, "summary"));
+}
+
+static unsigned weight_of_comparison(struct bytes result)
+{
+    struct bytes comparison = json_member(result, "comparison");
+    return json_next(json_member(comparison, "failures"), &(struct json_item){0}) ? 3
+           : says(comparison, "behaviour", "different")                           ? 2
+                                                                                  : comparison.data != NULL;
+}
+
+static void add_findings(struct shard_sum *sum, const struct guard_shard *shard)
+{
+    if (shard->result == GUARD_BROKE) {
+        add_once(sum->failed, shard->json, covers_failure);
+    }
+    struct bytes differences = json_member(shard->json, "differences"), lost = json_member(shard->json, "lost_points");
+    for (struct json_item item = {0}; json_next(differences, &item);) {
+        add_once(sum->differences, item.value, covers_difference);
+    }
+    for (struct json_item item = {0}; json_next(lost, &item);) {
+        add_once(sum->lost_points, item.value, covers_point);
+    }
+    policies_read(shard->json, sum->policies);
+    if (sum->compared.data == NULL || weight_of_comparison(shard->json) > weight_of_comparison(sum->compared)) {
+        sum->compared = shard->json;
+    }
+}
+
+/* ---- sums ---- */
+
+static double seconds_in(struct bytes object, const char *name)
+{
+    double seconds = 0;
+    return json_read_double(json_member(object, name), &seconds) ? seconds : 0;
+}
+
+static void add_work(struct shard_sum *sum, struct bytes json)
+{
+    struct bytes parts = json_member(json, "parts");
+    for (struct json_item item = {0}; json_next(parts, &item) && item.index < PART_COMPARE;) {
+        struct part_sum *part = &sum->parts[item.index];
+        part->has_checked |= json_get_bool(item.value, "checked");
+        part->scenarios += json_get_uint(item.value, "scenarios");
+        part->tried += json_get_uint(item.value, "tried");
+        part->runs += json_get_uint(item.value, "runs");
+        part->complete += json_get_uint(item.value, "complete");
+        part->states += json_get_uint(item.value, "states");
+        sum->part_seconds[item.index] += seconds_in(item.value, "cpu_seconds");
+    }
+    sum->cpu_seconds += seconds_in(json, "cpu_seconds");
+    sum->seconds = MAX(sum->seconds, seconds_in(json, "seconds"));
+}
+
+/* Removes the reasons with these words.  The last one stays if the gaps cost a status, or if it stands for others. */
+static void close_gaps(struct gaps *gaps, const char *words)
+{
+    for (char **reason = gaps->reasons; *reason != NULL;) {
+        bool may_go =
+            gaps->reasons[1] != NULL ? gaps->count > 1 : gaps->count == 1 && gaps->status == STATUS_AS_EXPECTED;
+        if (may_go && strstr(*reason, words) != NULL) {
+            g_free(*reason);
+            memmove(reason, reason + 1, g_strv_length(reason + 1) * sizeof *reason + sizeof *reason);
+            gaps->count--;
+        } else {
+            reason++;
+        }
+    }
+}
+
+/* Leaves out the gaps that other shards have closed. */
+static void add_outcome(const struct shard_sum *sum, struct check_outcome *all, struct check_outcome *own)
+{
+    if (sum->places->len > 0) {
+        close_gaps(&own->gaps[GAP_NOTHING_TO_CHECK], GUARD_SHARD_MISSES);
+    }
+    for (guint i = 0; i < sum->differences->len; i++) {
+        struct bytes difference = g_array_index(sum->differences, struct bytes, i);
+        for (struct json_item item = {0};
+             confirms(difference) && json_next(json_member(difference, "failures"), &item);) {
+            g_autofree char *signature = json_text_or_empty(item.value, "signature");
+            g_autofree char *words = g_strdup_printf("'%s' is not decided", signature);
+            close_gaps(&own->gaps[GAP_UNKNOWN], words);
+        }
+    }
+    outcome_add(all, own);
+    if (own->failure != NULL && (all->failure == NULL || strstr(all->failure, own->failure) == NULL)) {
+        outcome_fail(all, "%s", own->failure);
+    }
+}
+
+static void sum_places(struct shard_sum *sum)
+{
+    struct changed_sum *code = &sum->exercised;
+    code->missed = g_array_new(FALSE, FALSE, sizeof(struct missed_code));
+    struct missed_code *open = NULL; /* ends at the place before */
+    for (guint i = 0; i < sum->places->len; i++) {
+        const struct shard_place *place = &g_array_index(sum->places, struct shard_place, i);
+        unsigned due = 0, taken = 0;
+        for (; place->branches[due] != '\0'; due++) {
+            taken += place->branches[due] == '1';
+        }
+        due -= (unsigned)MIN(due - taken, place->spare_branches);
+        code->lines++;
+        code->lines_run += place->runs > 0;
+        code->branches += due;
+        code->branches_run += taken;
+        sum->lines_held += place->holds > 0;
+        if (place->runs == 0 && open != NULL && g_str_equal(open->file, place->file) &&
+            (sum->has_jars ? g_str_equal(open->text, place->text) : place->line == open->last + 1)) {
+            open->first = MIN(open->first, place->line);
+            open->last = MAX(open->last, place->line);
+            open->count++;
+        } else if (place->runs == 0 || taken < due) {
+            const struct missed_code missed = {place->file, place->text, place->line, place->line, 1, place->runs > 0};
+            g_array_append_val(code->missed, missed);
+        }
+        open = place->runs > 0 ? NULL : &g_array_index(code->missed, struct missed_code, code->missed->len - 1);
+    }
+}
+
+/* ---- the verdict ---- */
+
+static void worsen(struct shard_sum *sum, enum guard_result result)
+{
+    static const int gravity[] = {[GUARD_SAME] = 0,          [GUARD_NOT_COMPARED] = 1, [GUARD_CHANGED] = 2,
+                                  [GUARD_NOT_EXERCISED] = 3, [GUARD_INCOMPLETE] = 4,   [GUARD_BROKE] = 5};
+    sum->result = gravity[result] > gravity[sum->result] ? result : sum->result;
+}
+
+static void add_gap(struct shard_sum *sum, enum gap_kind kind, bool fails, const char *reason)
+{
+    outcome_gap(&sum->outcome, kind, fails ? STATUS_BROKEN : STATUS_AS_EXPECTED, "%s", reason);
+    outcome_gap(&sum->unusual, kind, fails ? STATUS_BROKEN : STATUS_AS_EXPECTED, "%s", reason);
+}
+
+static gint compare_numbers(gconstpointer a, gconstpointer b)
+{
+    const struct guard_shard *const *left = a, *const *right = b;
+    return ((*left)->number > (*right)->number) - ((*left)->number < (*right)->number);
+}
+
+void shard_sum_conclude(struct shard_sum *sum, const char *missing)
+{
+    g_ptr_array_sort(sum->shards, compare_numbers);
+    for (guint i = 0; i < sum->shards->len; i++) {
+        add_findings(sum, sum->shards->pdata[i]);
+    }
+    for (guint i = 0; i < sum->differences->len; i++) {
+        sum->undecided += says(g_array_index(sum->differences, struct bytes, i), "result", "undecided");
+    }
+    for (guint i = 0; i < sum->shards->len; i++) {
+        struct guard_shard *shard = sum->shards->pdata[i];
+        add_work(sum, shard->json);
+        add_outcome(sum, &sum->outcome, &shard->outcome);
+        add_outcome(sum, &sum->unusual, &shard->unusual);
+        worsen(sum, shard->result);
+    }
+    if (missing != NULL) {
+        add_gap(sum, GAP_LEFT_OUT, true, missing);
+        worsen(sum, GUARD_INCOMPLETE);
+    }
+    const struct guard_shard *first = sum->shards->pdata[0];
+    if (sum->places->len > 0 && sum->result != GUARD_BROKE) { /* A shard that broke does not say what ran. */
+        sum_places(sum);
+        guint missed = sum->exercised.missed->len;
+        if (missed > 0 && first->count > 1) {
+            g_autofree char *reason = g_strdup_printf("changed code never ran in %s", COUNTED(missed, "place"));
+            add_gap(sum, GAP_NOTHING_TO_CHECK, json_get_bool(json_member(first->own, "common"), "--strict"), reason);
+            worsen(sum, GUARD_NOT_EXERCISED);
+        }
+    }
+    if (sum->result > GUARD_INCOMPLETE && sum->outcome.failed > 0) { /* The result names the reason for the status. */
+        sum->result = GUARD_CHANGED;
+    }
+    ensure(sum->result > GUARD_INCOMPLETE || outcome_status(&sum->outcome) != STATUS_AS_EXPECTED);
+}
