@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/ensure.h"
+#include "protocol/wire/jute.h"
 #include "sim/record/record_release.h"
 
 /* ---- positions in a sorted array of changes --------------------------------------------------------------------- */
@@ -331,7 +332,10 @@ static void link_to_news(struct gathering *gathering, guint news)
 static void allow_for_upgrades(struct history *history)
 {
     for (guint i = 0; i < history->record->faults->len && history->release > 8; i++) {
-        if (record_changes_release(history->record, record_fault_at(history->record, i))) {
+        const struct fault_row *fault = record_fault_at(history->record, i);
+        if (record_changes_release(history->record, fault) ||
+            (fault->setting.length > 0 &&
+             bytes_equal(record_octets(history->record, fault->setting), bytes_of("apache")))) {
             history->release = 8;
         }
     }

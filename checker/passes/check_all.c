@@ -133,6 +133,7 @@ static void run_passes(struct history *history, unsigned subjects)
         {pass_zab, OF_SERVERS},
         {pass_promises, OF_SERVERS},
         {pass_primaries, OF_SERVERS},
+        {pass_stalls, OF_SERVERS}, /* before the waits that follow from them */
         {pass_livelock, OF_SERVERS},
         {pass_progress, OF_CLIENTS},
         {pass_exits, OF_SERVERS},

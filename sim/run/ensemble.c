@@ -7,6 +7,7 @@
 #include "protocol/pipeline/scheme.h"
 #include "protocol/server/server.h"
 #include "sim/apache/apache.h"
+#include "sim/apache/stalls.h"
 #include "sim/clients/plugin_client.h"
 #include "sim/clients/script.h"
 #include "sim/plugin/invariant.h"
@@ -662,6 +663,7 @@ static void prepare_servers(struct ensemble *ensemble)
 {
     struct world *world = ensemble->world;
     world->create_apache = ensemble->jars->len > 0 ? apache_create : NULL;
+    world->inspect_apache = apache_notice_stalls;
     world->has_both_servers = ensemble->has_both_servers;
     for (uint32_t i = 0; ensemble->settings.value[SETTING_FILE_SYSTEM] == 1 && i < ensemble->server_count; i++) {
         file_system_make(&world->nodes[ensemble->servers[i]].disk);

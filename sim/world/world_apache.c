@@ -4,6 +4,7 @@
 #include "sim/world/external.h"
 #include "sim/world/file_system.h"
 #include "sim/world/thread_hold.h"
+#include "sim/world/world_internal.h"
 
 void world_choose_server(struct world *world, uint32_t index)
 {
@@ -94,6 +95,12 @@ void world_note_apache(struct world *world, uint32_t index, const struct observa
     default:
         note_role(node, said);
     }
+}
+
+void world_notice_of_apache(struct world *world, uint32_t index, const struct observation *observation)
+{
+    ensure(world->nodes[index].is_apache);
+    world_observe(world, index, observation);
 }
 
 void world_listen(struct world *world, uint32_t index, const struct output *output)

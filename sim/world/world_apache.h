@@ -26,6 +26,9 @@ void world_choose_server(struct world *world, uint32_t node);
 void world_note_apache(struct world *world, uint32_t node, const struct observation *observation);
 void world_listen(struct world *world, uint32_t node, const struct output *output);
 
+/* Records what the server has not said itself. */
+void world_notice_of_apache(struct world *world, uint32_t node, const struct observation *observation);
+
 /* Returns the port at which the server accepts this connection, or 0 if it refuses. */
 uint16_t world_port_for(const struct world *world, const struct connection *connection);
 

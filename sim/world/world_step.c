@@ -56,6 +56,9 @@ void world_step_node(struct world *world, uint32_t index, struct input *input)
     } else {
         world_carry_out(world, index);
     }
+    if (node->is_apache) {
+        world->inspect_apache(world);
+    }
     if (world->inspector != NULL && node->kind == NODE_PLUGIN && node->life == LIFE_UP &&
         !world->network_is_elsewhere) {
         inspect(world, index);

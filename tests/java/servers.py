@@ -6,14 +6,12 @@ import os
 import re
 import sqlite3
 import sys
-import zipfile
-from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
 from harness import IS_SLOW, check, needs, run_tests
 from programs import FOLDER, call, has, write
+from server_jar import JAR, add_libraries, source_tree
 
-JAR = Path("/usr/share/java/zookeeper.jar")
 APACHE = f"--apache={JAR}"
 CALM = ("servers 3", "clients 1", "set tickTime 500ms", "workload mixed rate=5/s")
 
@@ -21,24 +19,6 @@ CALM = ("servers 3", "clients 1", "set tickTime 500ms", "workload mixed rate=5/s
 def scenario(*lines):
     (FOLDER / "a.scn").write_text("\n".join([*lines, ""]))
     return "a.scn"
-
-
-def add_libraries(folder):
-    """Copies the jars that Debian's names in its manifest."""
-    folder.mkdir(parents=True)
-    with zipfile.ZipFile(JAR) as jar:
-        manifest = re.sub(r"\r?\n ", "", jar.read("META-INF/MANIFEST.MF").decode())
-    for library in (JAR.parent / name for name in re.search(r"Class-Path:(.*)", manifest)[1].split()):
-        if library.exists():
-            (folder / library.name).write_bytes(library.read_bytes())
-
-
-def source_tree(name):
-    target = FOLDER / name / "zookeeper-server/target"
-    add_libraries(target / "lib")
-    with zipfile.ZipFile(JAR) as jar:
-        jar.extractall(target / "classes")
-    return target / "classes/org/apache/zookeeper/server"
 
 
 def guard(status, *arguments):

@@ -42,22 +42,24 @@ struct interval {
 struct standing {
     struct history *history;
     const struct session_index *session;
-    GHashTable *below;   /* path -> GArray of path_id: it and everything below */
-    GArray *watches;     /* struct standing_watch */
-    GArray *expected;    /* struct expected, by zxid */
-    GByteArray *told;    /* by event of the session */
-    GHashTable *covered; /* set of path_id */
-    GHashTable *once;    /* set of path_id: those with other watches, too */
-    GHashTable *hidden;  /* path_id -> its number of changes, if an ACL may have kept one of them from the session */
-    GHashTable *lists;   /* access_lists_new(); NULL until it is needed */
-    bool halved;         /* by removeWatches of one kind, or checkWatches: what is left of a watch, nobody knows */
-    size_t overdue;      /* expected[overdue..] are those of the present connection */
+    GHashTable *below;    /* path -> GArray of path_id: it and everything below */
+    GArray *watches;      /* struct standing_watch */
+    GArray *expected;     /* struct expected, by zxid */
+    GByteArray *told;     /* by event of the session */
+    GHashTable *covered;  /* set of path_id */
+    GHashTable *once;     /* set of path_id: those with other watches, too */
+    GHashTable *hidden;   /* path_id -> its number of changes, if an ACL may have kept one of them from the session */
+    GHashTable *lists;    /* access_lists_new(); NULL until it is needed */
+    bool halved;          /* by removeWatches of one kind, or checkWatches: what is left of a watch, nobody knows */
+    bool removes_by_kind; /* all servers behave like 3.9 throughout */
+    size_t overdue;       /* expected[overdue..] are those of the present connection */
 };
 
 struct standing *standing_new(struct history *history)
 {
     struct standing *standing = g_new0(struct standing, 1);
     standing->history = history;
+    standing->removes_by_kind = history->release >= 9;
     standing->below = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_array_unref);
     standing->watches = g_array_new(FALSE, FALSE, sizeof(struct standing_watch));
     standing->expected = g_array_new(FALSE, FALSE, sizeof(struct expected));
@@ -111,11 +113,13 @@ static const GArray *below(struct standing *standing, path_id root)
 
 /* ---- what had to be told -------------------------------------------------------------------------------------------- */
 
-static void end_watches(struct standing *standing, path_id path, zxid_t zxid)
+static void end_watches(struct standing *standing, path_id path, int32_t type, zxid_t zxid)
 {
     for (guint i = 0; i < standing->watches->len; i++) {
         struct standing_watch *watch = &g_array_index(standing->watches, struct standing_watch, i);
-        if ((path == PATH_NONE || watch->path == path) && watch->until == FOR_EVER) {
+        bool is_meant =
+            type == WATCHER_ANY || type == (watch->recursive ? WATCHER_PERSISTENT_RECURSIVE : WATCHER_PERSISTENT);
+        if (is_meant && (path == PATH_NONE || watch->path == path) && watch->until == FOR_EVER) {
             watch->until = zxid;
         }
     }
@@ -132,8 +136,17 @@ static bool stands(const struct standing *standing, path_id path, bool recursive
     return false;
 }
 
-/* removeWatches of one kind takes half of a standing watch away at the server (tree/watch.h), checkWatches nothing: from
- * then on nothing has to be told, and all may be. */
+/* From 3.9 on, a removal leaves the other kinds alone.  In 3.8 it may take half of a standing watch away (tree/watch.h),
+ * and checkWatches removes only in the client's library.  After those nothing has to be told, and all may be. */
+static void note_removal(struct standing *standing, const struct operation_row *row, path_id path, zxid_t zxid)
+{
+    int32_t type = standing->removes_by_kind ? row->flags : WATCHER_ANY;
+    if (type != WATCHER_DATA && type != WATCHER_CHILDREN && (row->outcome == OUTCOME_OK || row->flags != WATCHER_ANY)) {
+        standing->halved = standing->halved || row->flags != WATCHER_ANY || row->opcode == OP_CHECK_WATCHES;
+        end_watches(standing, path, type, zxid);
+    }
+}
+
 static void note_reply(struct standing *standing, const struct reply *reply)
 {
     const struct operation_row *row = operation_at(standing->history, reply->operation);
@@ -143,10 +156,7 @@ static void note_reply(struct standing *standing, const struct reply *reply)
         g_hash_table_add(standing->once, GINT_TO_POINTER(path));
     }
     if (row->opcode == OP_REMOVE_WATCHES || row->opcode == OP_CHECK_WATCHES) {
-        if (row->outcome == OUTCOME_OK || row->flags != WATCHER_ANY) {
-            standing->halved = standing->halved || row->flags != WATCHER_ANY || row->opcode == OP_CHECK_WATCHES;
-            end_watches(standing, path, reply->zxid_max);
-        }
+        note_removal(standing, row, path, reply->zxid_max);
     } else if (row->opcode == OP_ADD_WATCH && (row->outcome == OUTCOME_OK || row->error == ZNONODE) &&
                !stands(standing, path, recursive)) {
         struct standing_watch watch = {path, recursive, reply->operation, reply->zxid_max, FOR_EVER};
@@ -169,7 +179,7 @@ static void find_watches(struct standing *standing)
         while (reply < count && replies[reply].seq < event_at(standing, event)->seq) {
             note_reply(standing, &replies[reply++]);
         }
-        end_watches(standing, PATH_NONE, reply == 0 ? 0 : replies[reply - 1].zxid_max);
+        end_watches(standing, PATH_NONE, WATCHER_ANY, reply == 0 ? 0 : replies[reply - 1].zxid_max);
     }
     while (reply < count) {
         note_reply(standing, &replies[reply++]);

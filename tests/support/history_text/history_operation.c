@@ -92,6 +92,8 @@ static bool read_flag(struct operation_row *row, const char *word)
         row->flags = ADD_WATCH_PERSISTENT_RECURSIVE;
     } else if (strcmp(word, "data-watches") == 0) {
         row->flags = WATCHER_DATA;
+    } else if (strcmp(word, "recursive-watches") == 0) {
+        row->flags = WATCHER_PERSISTENT_RECURSIVE;
     } else if (strcmp(word, "any-watches") == 0) {
         row->flags = WATCHER_ANY;
     } else if (strcmp(word, "watch") == 0) {

@@ -6,6 +6,7 @@
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
 #include "sim/record/record_names.h"
+#include "sim/record/remark.h"
 #include "sim/world/fault.h"
 #include "tests/support/history_text/history_draft.h"
 #include "tests/support/history_text/history_operation.h"
@@ -406,6 +407,19 @@ static void read_saying(struct words *words, struct observation *observation)
     }
 }
 
+/* "remarks unread": a short REMARK_WHERE about the last observation. */
+static void read_remark(struct draft *draft, struct observation *remark)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    while (words_more(&draft->words)) {
+        g_string_append_printf(text, "%s%s", text->len > 0 ? " " : "", words_next(&draft->words));
+    }
+    *remark = (struct observation){OBSERVE_REMARK, .remark = {draft->record->observations->len, REMARK_WHERE}};
+    for (size_t i = 0; i < MIN(text->len, 4 * sizeof(int64_t)); i++) {
+        remark->value[OBSERVATION_INDEX(remark.text) + i / 8] |= (int64_t)text->str[i] << i % 8 * 8;
+    }
+}
+
 enum server_line_kind {
     LINE_MENTIONS,
     LINE_OBSERVER,
@@ -435,6 +449,8 @@ static enum server_line_kind read_server_kind(struct draft *draft, struct server
     }
     if (strcmp(word, "tells") == 0) {
         read_saying(&draft->words, &line->observation);
+    } else if (strcmp(word, "remarks") == 0) {
+        read_remark(draft, &line->observation);
     } else if (!start_server_line(draft, &line->observation, word)) {
         words_fail(&draft->words, "a server does not", word);
     }

@@ -124,7 +124,7 @@ public final class Connection extends Endpoint {
         return isConnected;
     }
 
-    int available() {
+    public int available() {
         return isInputShut ? 0 : unreadBytes;
     }
 

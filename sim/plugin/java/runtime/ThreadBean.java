@@ -4,7 +4,7 @@ import java.lang.reflect.Array;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import zksim.runtime.Hook.Redirects;
 import zksim.runtime.Hook.Replaces;
@@ -137,18 +137,18 @@ public final class ThreadBean {
 
     @Redirects(BEAN + "findMonitorDeadlockedThreads0")
     public static Thread[] deadlockedOnMonitors() {
-        return inCycles(task -> task.wantedMonitor == null ? null : task.awaitedTask());
+        return inCycles(task -> task.wantedMonitor != null);
     }
 
     @Redirects(BEAN + "findDeadlockedThreads0")
     public static Thread[] deadlocked() {
-        return inCycles(task -> task.joined == null ? task.awaitedTask() : null);
+        return inCycles(task -> task.joined == null);
     }
 
-    private static Thread[] inCycles(UnaryOperator<Task> awaited) {
+    private static Thread[] inCycles(Predicate<Task> counts) {
         Scheduler.poll();
-        Thread[] found = tasks().filter(first -> Stream.iterate(awaited.apply(first), task -> task != null, awaited)
-            .limit(Copy.active.tasks.size()).anyMatch(first::equals)).map(Task::thread).toArray(Thread[]::new);
+        Thread[] found = tasks().filter(first -> !first.cycle(counts).isEmpty())
+            .map(Task::thread).toArray(Thread[]::new);
         return found.length == 0 ? null : found;
     }
 

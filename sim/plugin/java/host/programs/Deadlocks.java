@@ -50,14 +50,9 @@ final class Deadlocks {
     /** Returns the failure if threads wait for each other's monitors, locks or ends, and otherwise null. */
     String findInCopy() {
         for (Task first : copy.tasks()) {
-            List<Task> path = new ArrayList<>();
-            Task task = first;
-            while (task != null && task.isWaiting() && task.due() == Task.NEVER && hasLasted(task.since())
-                && !path.contains(task)) {
-                path.add(task);
-                task = task.awaitedTask();
-            }
-            if (task == first && path.size() > 1) { // a thread that joins itself only idles
+            List<Task> path =
+                first.cycle(task -> task.isWaiting() && task.due() == Task.NEVER && hasLasted(task.since()));
+            if (path.size() > 1) { // a thread that joins itself only idles
                 StringBuilder text = new StringBuilder("deadlock: " + first.thread().getName() + " waits");
                 for (Task other : path.subList(1, path.size())) {
                     text.append(" for ").append(other.thread().getName()).append(", which waits");

@@ -33,6 +33,7 @@ final class HookTable {
         new Hook(AFTER, "ZKDatabase.deserializeSnapshot", "snapshot-loaded", Observer::loadSnapshot),
         new Hook(BEFORE, "quorum/Leader.startZkServer", "established", Observer::establish),
         new Hook(BEFORE, "ZooKeeperServer.startup", "serves-alone", Observer::serve),
+        new Hook(BEFORE, "ZooKeeperServer.startRequestThrottler", "request-stalled", Observer::beginRequests),
         new Hook(BEFORE, "quorum/Leader.shutdown", "stepped-down", Observer::stepDown),
         new Hook(BEFORE, "quorum/Learner.shutdown", "stepped-down", Observer::stepDown),
         new Hook(BEFORE, "quorum/Leader.propose", "proposed", Observer::propose),

@@ -130,6 +130,10 @@ final class Observer {
         }
     }
 
+    void beginRequests(Object started, Object none) throws ReflectiveOperationException {
+        server.stalls.beginRole(started);
+    }
+
     private long maskOf(Object members) {
         return ((Map<?, ?>) members).keySet().stream().mapToLong(id -> server.numberOf((Long) id))
             .filter(number -> number > 0 && number < Long.SIZE).map(number -> 1L << number).sum();

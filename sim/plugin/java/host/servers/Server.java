@@ -40,12 +40,14 @@ final class Server extends Copy {
     final Observer observer = new Observer(this);
     final ThreadHolds holds;
     Log log;
+    final Stalls stalls = new Stalls(this);
     private final Release release;
     private final DataFolder folder = new DataFolder(this);
     /** The ids and the names of all servers, by their number less one. */
     private final List<Long> ids = new ArrayList<>();
     private final List<String> names = new ArrayList<>();
     private final Map<Integer, Connection> connections = new HashMap<>();
+    private final BitSet clientPorts = new BitSet();
     private final BitSet dialled = new BitSet();
     private final List<Task> delayed = new ArrayList<>();
     private boolean preempts;
@@ -104,10 +106,9 @@ final class Server extends Copy {
         folder.isFull = request.isDiskFull;
         int subject = request.subject;
         switch (request.input) {
-            case ACCEPTED -> attach(subject, Connection.arrive(new InetSocketAddress(
-                InetAddress.getByAddress(request.takeBytes()), FIRST_REMOTE_PORT + subject), request.rest.getInt()));
+            case ACCEPTED -> accept(subject, InetAddress.getByAddress(request.takeBytes()), request.rest.getInt());
             case CONNECTED -> connections.get(subject).accepted();
-            case RECEIVED -> connections.get(subject).receive(request.takeBytes());
+            case RECEIVED -> receive(subject, request.takeBytes());
             case DISCONNECTED -> forget(subject).ended();
             case SYNCED -> folder.endSync(subject, request.rest.getInt() != 0);
             case TASK -> {
@@ -121,6 +122,7 @@ final class Server extends Copy {
     void endStep() {
         int threads = (delayed.isEmpty() ? 0 : 1) + (holds.hasHeldThread() ? 2 : 0);
         host.wire.add(Output.RESULT, nextDue(), threads, "", Wire.NOTHING);
+        stalls.endStep();
     }
 
     /** Between steps: gives the tree as a SNAP has it, or nothing. The server's own code writes it. */
@@ -167,7 +169,9 @@ final class Server extends Copy {
 
     @Override
     protected void notePort(int port, boolean isOpen) {
-        say(Output.LISTEN, port, isOpen ? channelOfCaller() : -1, "", Wire.NOTHING);
+        int channel = isOpen ? channelOfCaller() : -1;
+        clientPorts.set(port, channel == CLIENT);
+        say(Output.LISTEN, port, channel, "", Wire.NOTHING);
     }
 
     @Override
@@ -183,11 +187,24 @@ final class Server extends Copy {
         say(Output.DIAL, slot, (long) address.getPort() << 16 | channelOfCaller() << 8 | number, "", Wire.NOTHING);
     }
 
+    private void accept(int id, InetAddress from, int port) {
+        attach(id, Connection.arrive(new InetSocketAddress(from, FIRST_REMOTE_PORT + id), port));
+        if (clientPorts.get(port)) {
+            stalls.acceptClient(id, connections.get(id));
+        }
+    }
+
+    private void receive(int id, byte[] bytes) {
+        connections.get(id).receive(bytes);
+        stalls.receive(id, bytes);
+    }
+
     private void attach(int id, Connection connection) {
         connections.put(id, connection);
         connection.attach(new Connection.Peer() {
             @Override
             public void take(byte[] bytes) {
+                stalls.send(id, bytes);
                 say(Output.SEND, Integer.toUnsignedLong(id), 0, "", bytes);
             }
 
@@ -208,6 +225,7 @@ final class Server extends Copy {
         if ((id & DIALLED) != 0) {
             dialled.clear(id & ~DIALLED);
         }
+        stalls.forget(id);
         return connections.remove(id);
     }
 

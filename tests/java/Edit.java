@@ -1,0 +1,83 @@
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.FieldNode;
+import org.objectweb.asm.tree.InsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
+import org.objectweb.asm.tree.MethodNode;
+
+/** Puts bugs into class files. The arguments are a folder and edits; tests/support/server_jar.py lists their kinds. */
+final class Edit {
+    private Edit() { }
+
+    public static void main(String[] arguments) throws IOException {
+        for (int i = 1; i < arguments.length; i++) {
+            String[] words = arguments[i].split(" ");
+            int dot = words[0].lastIndexOf('.');
+            Path file = Path.of(arguments[0], words[0].substring(0, dot) + ".class");
+            ClassNode node = new ClassNode();
+            new ClassReader(Files.readAllBytes(file)).accept(node, 0);
+            if (!edit(node, words[0].substring(dot + 1), words[1], words[words.length - 1])) {
+                throw new IllegalArgumentException("this edit changes nothing: " + arguments[i]);
+            }
+            ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
+            node.accept(writer);
+            Files.write(file, writer.toByteArray());
+        }
+    }
+
+    private static boolean edit(ClassNode node, String member, String kind, String argument) {
+        boolean hasChanged = false;
+        for (FieldNode field : node.fields) {
+            if (field.name.equals(member) && "=".equals(kind)) {
+                field.value = Integer.valueOf(argument);
+                hasChanged = true;
+            }
+        }
+        for (MethodNode method : node.methods) {
+            if (method.name.equals(member) && "synchronized".equals(kind)) {
+                hasChanged |= (method.access & Opcodes.ACC_SYNCHRONIZED) == 0;
+                method.access |= Opcodes.ACC_SYNCHRONIZED;
+            } else if (method.name.equals(member) && "skips".equals(kind)) {
+                hasChanged |= skip(method, argument);
+            }
+        }
+        return hasChanged;
+    }
+
+    private static boolean skip(MethodNode method, String callee) {
+        boolean hasChanged = false;
+        for (AbstractInsnNode instruction : method.instructions.toArray()) {
+            if (instruction instanceof MethodInsnNode call && call.name.equals(callee)) {
+                Type[] types = Type.getArgumentTypes(call.desc);
+                for (int i = types.length - 1; i >= 0; i--) {
+                    int pop = types[i].getSize() == 2 ? Opcodes.POP2 : Opcodes.POP;
+                    method.instructions.insertBefore(call, new InsnNode(pop));
+                }
+                if (call.getOpcode() != Opcodes.INVOKESTATIC) {
+                    method.instructions.insertBefore(call, new InsnNode(Opcodes.POP));
+                }
+                method.instructions.set(call, new InsnNode(zeroOf(Type.getReturnType(call.desc))));
+                hasChanged = true;
+            }
+        }
+        return hasChanged;
+    }
+
+    private static int zeroOf(Type type) {
+        return switch (type.getSort()) {
+            case Type.VOID -> Opcodes.NOP;
+            case Type.OBJECT, Type.ARRAY -> Opcodes.ACONST_NULL;
+            case Type.LONG -> Opcodes.LCONST_0;
+            case Type.FLOAT -> Opcodes.FCONST_0;
+            case Type.DOUBLE -> Opcodes.DCONST_0;
+            default -> Opcodes.ICONST_0;
+        };
+    }
+}
