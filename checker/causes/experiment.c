@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "checker/causes/restart.h"
 #include "checker/expect/judged_run.h"
 #include "checker/passes/rules/expectations.h"
 #include "checker/runs/repeat.h"
@@ -131,6 +132,8 @@ struct experiment *experiment_run(const struct experiment_order *order)
         return NULL;
     }
     experiment->step = wrong_step_find(experiment->scenario, &options, experiment->finding, STEP_EFFORT / weight);
+    options = run_simulation_options(order->options, original->run.seed, RECORD_OPS);
+    experiment->restart = restart_try(order->scenario, &options, order->finding);
     if (lost_reason() != NULL) { /* its conclusions would depend on the machine */
         g_clear_pointer(&experiment, experiment_free);
     }
@@ -145,6 +148,7 @@ void experiment_free(struct experiment *experiment)
         record_free(experiment->record);
         g_clear_pointer(&experiment->small, scenario_free);
         g_free(experiment->command);
+        g_free(experiment->restart);
         g_free(experiment);
     }
 }

@@ -27,6 +27,7 @@ struct experiment {
     int64_t before_ns;
     GArray *faults;          /* struct tried_fault */
     struct wrong_step *step; /* or NULL */
+    char *restart;           /* what restart.h says of the original run, or NULL */
 };
 
 /* Returns NULL without a finding, if the run is too long or too slow to be repeated many times, and if a process was

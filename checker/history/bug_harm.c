@@ -21,9 +21,9 @@ static const char *const of_transactions[] = {"skipped-delivery",
                                               "zxid-reused",
                                               "real-time-order",
                                               NULL};
-static const char *const of_trees[] = {"trees-differ",         "digest-mismatch",        "deliveries-diverge",
-                                       "wrong-final-sessions", "wrong-final-znodes",     "wrong-ephemerals-count",
-                                       "wrong-data-size",      "wrong-quota-statistics", NULL};
+static const char *const of_trees[] = {
+    "trees-differ",           "digest-mismatch", "deliveries-diverge",     "wrong-final-sessions", "wrong-final-znodes",
+    "wrong-ephemerals-count", "wrong-data-size", "wrong-quota-statistics", "bad-restore",          NULL};
 static const char *const of_first_server[] = {"exit-without-cause", "left-on-protocol-error", "server-not-rejoined",
                                               NULL};
 
@@ -298,6 +298,11 @@ static enum bug_fit fit_of(const struct spread *spread, const struct finding *fi
     struct finding_wait period = period_of(finding);
     bool is_during = mark->from_ns <= period.until_ns &&
                      (mark->until_ns / 1000 > period.from_ns / 1000 || mark->from_ns / 1000 == period.from_ns / 1000);
+    if (mark->row->type == OBSERVE_BAD_RESTORE &&
+        g_strcmp0(harm->check, "bad-restore") == 0) { /* several are tried at once */
+        is_during = g_str_equal(finding->check, harm->check) &&
+                    observation_at(spread->history, finding_evidence_at(finding, 0)->row) == mark->row;
+    }
     bool is_there = involves(finding, harm->server), follows = false;
     if (g_strcmp0(harm->check, finding->check) == 0 &&
         (harm->until != 0 ? has_zxid(harm, zxid_of(finding)) : is_during && is_there)) {

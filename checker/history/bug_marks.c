@@ -8,6 +8,7 @@
 #include "protocol/wire/op.h"
 #include "protocol/wire/packet.h"
 #include "sim/record/remark.h"
+#include "sim/record/restores.h"
 #include "sim/world/fault.h"
 
 /* So long after its last write, a power loss may still take a file's bytes; see sim/world/file_system.h. */
@@ -27,7 +28,7 @@ struct server {
     int64_t entered;                    /* the epoch that it has entered since, or 0 */
     bool is_joining;                    /* it does not follow that leader yet */
     bool is_elected;                    /* it has won its last election */
-    zxid_t applied;
+    zxid_t applied, applied_before;
     zxid_t voted;     /* its last zxid at an election, until a leader synchronises it */
     int64_t accepted; /* the last epoch that it has saved as that */
     zxid_t diff_end;  /* of the last DIFF with transactions that this process has got */
@@ -43,7 +44,8 @@ struct server {
     /* These are for its next start. */
     struct unsynced lost;
     const struct observation_row *lost_rename, *failed_write;
-    const struct observation_row *unsaved; /* it has entered an epoch above `accepted` */
+    const struct observation_row *unsaved;      /* it has entered an epoch above `accepted` */
+    const struct observation_row *bad_snapshot; /* the failure of the one that it would load */
     bool has_flipped_bit, has_failed_fsync;
     bool has_crashed;                       /* the page cache has outlived its last process */
     const struct observation_row *mismatch; /* its tree contradicts a digest */
@@ -58,7 +60,9 @@ struct marking {
     int32_t nodes[QUORUM_IDS]; /* by server */
     enum known_bug bug;        /* that is being looked for */
     int64_t now_ns;
-    zxid_t latest;                            /* of all that were proposed or logged */
+    zxid_t latest;                         /* of all that were proposed or logged */
+    const struct observation_row *dropped; /* the last TRUNC of what its sender had not applied */
+    zxid_t committed;
     int64_t established;                      /* the latest epoch */
     const struct observation_row *lost_epoch; /* the last rename of a currentEpoch that was lost */
 };
@@ -229,7 +233,71 @@ static void unsynced_rename(struct marking *at, const struct server *server, con
     }
 }
 
+/* ---- bugs of fuzzy snapshots ---- */
+
+/* Since ZOOKEEPER-3306 a create enters its ACL even if the znode exists, and since ZOOKEEPER-4846 it also sets it. */
+static bool has_fuzzy_acl(const struct server *server, const struct observation_row *row)
+{
+    bool sets_acl = server->release >= 30904 || (server->release >= 30805 && server->release < 30900);
+    return row != NULL && row->type == OBSERVE_BAD_RESTORE &&
+           (row->bad_restore.signs & ~(sets_acl ? 0 : SIGN_ACL_NOT_SET)) == (SIGN_UNKNOWN_ACL | SIGN_OF_ACL);
+}
+
+static void fuzzy_acl(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    const char *words = "had a snapshot whose table lacks an ACL";
+    if (has_fuzzy_acl(server, row)) {
+        mark(at, fails(HARMS_STEP, PRECEDENCE_RISK, row, "bad-restore"), row, NULL);
+    } else if (has_fuzzy_acl(server, server->bad_snapshot) && refuses(row, EXIT_BROKEN)) {
+        mark(at, stays_down(row), server->bad_snapshot, words);
+    } else if (has_fuzzy_acl(server, server->bad_snapshot) && row->type == OBSERVE_RECOVERED) {
+        mark(at, data_after(at, row->node, server->bad_snapshot->bad_restore.snapshot), server->bad_snapshot, words);
+    }
+}
+
+static bool has_early_digest(const struct observation_row *row)
+{
+    return row != NULL && row->type == OBSERVE_BAD_RESTORE && (row->bad_restore.signs & SIGN_EARLY_DIGEST) != 0;
+}
+
+static void fuzzy_digest(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (has_early_digest(row)) {
+        mark(at, fails(HARMS_STEP, PRECEDENCE_RISK, row, "bad-restore"), row, NULL);
+    } else if (row->type == OBSERVE_DIGEST_MISMATCH && has_early_digest(server->bad_snapshot) &&
+               row->digest_mismatch.zxid < server->bad_snapshot->bad_restore.zxid) {
+        mark(at, fails(HARMS_STEP, PRECEDENCE_RISK, row, "digest-mismatch"), server->bad_snapshot,
+             "had written a snapshot in the middle of a transaction");
+    }
+}
+
 /* ---- bugs of the synchronisation ---- */
+
+/* A transaction is applied just before it enters the list from which the leader synchronises. */
+static bool drops_unapplied(const struct server *leader, const struct observation_row *row)
+{
+    return row->type == OBSERVE_SYNC_SENT && row->sync_sent.method == PACKET_TRUNC &&
+           zxid_epoch(row->sync_sent.learner_zxid) == leader->accepted && row->sync_sent.zxid >= leader->applied_before;
+}
+
+/* The learner gets them again at once.  So data is harmed only if a server wins an election without them. */
+static void truncate_unapplied(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    const char *words = "sent a TRUNC of transactions that it had not applied yet";
+    const struct observation_row *sent = at->dropped;
+    if (drops_unapplied(server, row)) {
+        at->dropped = row;
+        mark(at, fails(HARMS_STEP, PRECEDENCE_RISK, row, "trunc-below-commit"), row, NULL);
+        struct bug_harm harm = fails(HARMS_STEP, PRECEDENCE_RISK, row, "committed-transaction-removed");
+        harm.after = row->sync_sent.zxid;
+        harm.until = row->sync_sent.learner_zxid;
+        mark(at, harm, row, words);
+    } else if (sent != NULL && row->type == OBSERVE_ELECTED && node_of(at, row->elected.leader) == row->node &&
+               row->elected.zxid >= sent->sync_sent.zxid &&
+               row->elected.zxid < MIN(at->committed, sent->sync_sent.learner_zxid)) {
+        mark(at, data_after(at, row->node, row->elected.zxid), sent, words);
+    }
+}
 
 static void zk_4643(struct marking *at, const struct server *server, const struct observation_row *row)
 {
@@ -397,6 +465,9 @@ static const struct {
     enum known_bug bug;
     void (*recognise)(struct marking *at, const struct server *server, const struct observation_row *row);
 } bugs[] = {
+    {BUG_FUZZY_ACL, fuzzy_acl},
+    {BUG_FUZZY_DIGEST, fuzzy_digest},
+    {BUG_TRUNCATE_UNAPPLIED, truncate_unapplied},
     {BUG_OVERLOOK_GAP, overlook_gap},
     {BUG_UNSYNCED_SNAPSHOT, unsynced_snapshot},
     {BUG_UNSYNCED_LOG, unsynced_log},
@@ -465,7 +536,7 @@ static void recover(struct server *server, const struct observation_row *row)
     server->lost = (struct unsynced){0};
     server->lost_rename = server->failed_write = NULL;
     server->accepted = row->recovered.accepted_epoch;
-    server->logged = server->applied = zxid;
+    server->logged = server->applied = server->applied_before = zxid;
     server->voted = server->diff_end = 0;
     server->is_joining = server->is_elected = false;
 }
@@ -532,6 +603,7 @@ static void follow_data(struct marking *at, struct server *server, const struct 
         server->logged = row->type == OBSERVE_LOGGED ? row->logged.zxid : row->truncated.zxid;
         break;
     case OBSERVE_DELIVERED:
+        server->applied_before = server->applied;
         server->applied = row->delivered.zxid;
         server->closing = row->delivered.zxid >= server->closing ? 0 : server->closing;
         break;
@@ -546,7 +618,14 @@ static void follow_data(struct marking *at, struct server *server, const struct 
         server->unsynced.rewritten = row;
         server->is_rewriting = true;
         break;
+    case OBSERVE_COMMITTED:
+        at->committed = row->committed.zxid;
+        break;
+    case OBSERVE_BAD_RESTORE:
+        server->bad_snapshot = row->bad_restore.source == RESTORE_NEWEST ? row : server->bad_snapshot;
+        break;
     case OBSERVE_SNAPSHOT_TAKEN:
+        server->bad_snapshot = NULL;
         server->unsynced.snapshot = row->snapshot_taken.is_unforced != 0 ? row : NULL;
         server->logged = row->snapshot_taken.is_unforced != 0 ? server->logged : row->snapshot_taken.zxid;
         server->is_rewriting = false;

@@ -157,6 +157,7 @@ static void run_passes(struct history *history, unsigned subjects)
         {pass_epochs, OF_SERVERS},
         {pass_disks, OF_SERVERS},
         {pass_truncations, OF_SERVERS},
+        {pass_restores, OF_SERVERS},
         {pass_handshakes, OF_CLIENTS},
         {pass_reconfigs, OF_SERVERS},
         {pass_loaded_disks, OF_SERVERS},

@@ -87,6 +87,7 @@ char *experiment_sentences(const struct experiment *experiment)
                                diagram_seconds(experiment->before_ns));
     }
     add_faults(out, experiment);
+    g_string_append(out, experiment->restart == NULL ? "" : experiment->restart);
     if (experiment->step != NULL) {
         g_autofree char *step = step_sentences(experiment->step);
         g_string_append_printf(out, "%s%s\n", experiment->step->is_decisive ? "Wrong step: " : "", g_strchomp(step));

@@ -10,6 +10,7 @@
 #include "protocol/tree/tree_loader.h"
 #include "sim/apache/boot.h"
 #include "sim/apache/reasons.h"
+#include "sim/record/program_facts.h"
 #include "sim/world/cutter.h"
 #include "sim/world/file.h"
 #include "sim/world/grow.h"
@@ -164,6 +165,13 @@ static void observe(struct apache *self, const struct jvm_item *item, struct out
     if (said.type == OBSERVE_STEPPED_DOWN) {
         g_autofree char *words = text_in(item);
         said.stepped_down.reason = apache_step_down_reason(words);
+    } else if (said.type == OBSERVE_BAD_RESTORE) {
+        g_autofree char *words = text_in(item);
+        struct observation piece;
+        for (size_t at = 0; fact_text_piece(words, at, &piece); at += FACT_PIECE_OCTETS) {
+            outputs_observe(outputs, piece);
+        }
+        said.bad_restore.text = fact_text_hash(words);
     } else if (said.type == OBSERVE_SWEPT) {
         said.swept.path_hash = (int64_t)hash_bytes(HASH_START, item->text);
     } else if (said.type == OBSERVE_MEMBERSHIP && self->config->has_own_list) {

@@ -49,7 +49,13 @@
       "a leader deletes an ordinary znode that has taken a container's place")                                         \
     X(BUG_STALE_CHILD_COUNT, "stale-child-count", FLAW_COUNT,                                                          \
       "a leader counts the ephemeral children that a close before the request deletes")                                \
-    X(BUG_ZK_4537, "zk-4537", FLAW_ZK_4537, "the commit processor goes to sleep although work has just arrived")
+    X(BUG_ZK_4537, "zk-4537", FLAW_ZK_4537, "the commit processor goes to sleep although work has just arrived")       \
+    X(BUG_TRUNCATE_UNAPPLIED, "truncate-unapplied", FLAW_COUNT,                                                        \
+      "a leader makes a learner drop what it has not applied itself, and still counts that learner's ACKs")            \
+    X(BUG_FUZZY_ACL, "fuzzy-acl", FLAW_COUNT,                                                                          \
+      "a replay uses the number of an ACL that is newer than the snapshot's table of ACLs")                            \
+    X(BUG_FUZZY_DIGEST, "fuzzy-digest", FLAW_COUNT,                                                                    \
+      "a snapshot has part of a transaction, and the digest from before it")
 
 #define MEMBER(member, ...) member,
 enum known_bug { KNOWN_BUGS(MEMBER) KNOWN_BUG_COUNT };

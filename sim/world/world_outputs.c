@@ -440,6 +440,14 @@ static bool is_for_record_only(const struct observation *observation)
     return observation->type >= OBSERVE_CALL_QUEUED && (int)observation->type < OBSERVATION_COUNT;
 }
 
+/* A check of Apache's server changes no digest. */
+static bool is_of_check(const struct world_node *node, const struct output *output)
+{
+    return node->is_apache && output->type == OUTPUT_OBSERVE &&
+           (output->observation.type == OBSERVE_BAD_RESTORE || output->observation.type == OBSERVE_PROGRAM_TEXT ||
+            output->observation.type == OBSERVE_STEPS_CHECKED);
+}
+
 static uint64_t trace_output(uint64_t trace, const struct output *output)
 {
     if (output->type == OUTPUT_SENT) {
@@ -591,7 +599,7 @@ void world_carry_out(struct world *world, uint32_t index)
     uint64_t trace = world->trace;
     for (size_t i = 0; i < outputs->count; i++) {
         ensure(world->nodes[index].life == LIFE_UP); /* nothing follows OUTPUT_EXIT */
-        if (!world->live) {
+        if (!world->live && !is_of_check(&world->nodes[index], &outputs->items[i])) {
             world->trace = trace = trace_output(trace, &outputs->items[i]);
         }
         carry_out(world, index, &outputs->items[i]);

@@ -115,14 +115,26 @@ final class Disk {
 
     /** Adds a file that is on the storage already, with the folders above it. */
     void mount(String path, byte[] bytes, long size) throws IOException {
-        for (File above = new File(path).getParentFile(); above.getParent() != null; above = above.getParentFile()) {
-            changes.putIfAbsent(above.getPath(), new Inode(true));
-        }
+        addFolders(new File(path).getParentFile());
         Inode inode = new Inode(false);
         inode.write(ByteBuffer.wrap(bytes), 0);
         inode.resize(Math.max(size, bytes.length));
         inode.storedAt = path;
+        add(path, inode);
+    }
+
+    void addFolders(File lowest) {
+        for (File folder = lowest; folder.getParent() != null; folder = folder.getParentFile()) {
+            changes.putIfAbsent(folder.getPath(), new Inode(true));
+        }
+    }
+
+    void add(String path, Inode inode) {
         changes.put(path, inode);
+    }
+
+    void clear() {
+        changes.clear();
     }
 
     /** Replaces a file or an empty folder, as rename(2) does. */

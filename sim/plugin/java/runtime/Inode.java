@@ -33,6 +33,16 @@ final class Inode {
         permissions = PosixFilePermissions.fromString(isFolder ? "rwxr-xr-x" : "rw-r--r--");
     }
 
+    /** No storage has the result. */
+    Inode copy() {
+        Inode copy = new Inode(isFolder);
+        copy.bytes = Arrays.copyOf(bytes, used);
+        copy.used = used;
+        copy.size = size;
+        copy.length = length;
+        return copy;
+    }
+
     /** Returns -1 at the end of the file. */
     int read(ByteBuffer into, long position) {
         if (position >= size && into.hasRemaining()) {

@@ -19,7 +19,7 @@ import zksim.runtime.Task;
 final class DataFolder implements Storage {
     static final String ROOT = "/simulated";
     static final String CONFIG = ROOT + "/zoo.cfg";
-    private static final String DATA = ROOT + "/version-2";
+    static final String DATA = ROOT + "/version-2";
     private static final int BLOCK_BYTES = 4096;
 
     boolean isFull;
@@ -39,6 +39,7 @@ final class DataFolder implements Storage {
         while (boot.rest.hasRemaining()) {
             String name = boot.takeText();
             server.mount(pathOf(name), boot.takeBytes(), boot.rest.getLong());
+            server.files.add(server, name);
         }
     }
 
@@ -63,6 +64,7 @@ final class DataFolder implements Storage {
 
     @Override
     public void create(String path) {
+        server.files.add(server, nameOf(path));
         tell(Output.CREATE, path, Wire.NOTHING);
     }
 
@@ -109,11 +111,14 @@ final class DataFolder implements Storage {
 
     @Override
     public void rename(String from, String to) {
+        server.files.remove(nameOf(from));
+        server.files.add(server, nameOf(to));
         tell(Output.RENAME, from, Wire.bytesOf(nameOf(to)));
     }
 
     @Override
     public void delete(String path) {
+        server.files.remove(nameOf(path));
         tell(Output.DELETE, path, Wire.NOTHING);
     }
 }

@@ -47,6 +47,27 @@ final class HookTable {
         new Hook(BEFORE, "persistence/FileTxnSnapLog.save", "snapshot-taken", Observer::beginSnapshot),
         new Hook(AFTER, "persistence/FileTxnSnapLog.save", "snapshot-taken", Observer::endSnapshot),
         new Hook(BEFORE, "DataTree.reportDigestMismatch", "digest-mismatch", Observer::mismatch),
+        ofRestores(BEFORE, "persistence/FileSnap.serialize", (self, it, value) -> self.restores.beginFile(value)),
+        ofRestores(BEFORE, "DataTree.serializeZxidDigest", (self, it, value) -> self.restores.writeDigest(it)),
+        ofRestores(AFTER, "persistence/FileTxnSnapLog.save", (self, it, value) -> self.restores.endSnapshot()),
+        ofRestores(AFTER, "quorum/LearnerHandler.syncFollower", (self, it, value) -> self.restores.beginSync(value)),
+        ofRestores(BEFORE, "quorum/LearnerHandler.startSendingPackets", (self, it, value) -> self.restores.endSnapshot()),
+        ofRestores(BEFORE, "PurgeTxnLog.purge", (self, it, value) -> self.restores.beginPurge()),
+        ofRestores(AFTER, "PurgeTxnLog.purge", (self, it, value) -> self.restores.endPurge()),
+        ofRestores(BEFORE, "ZooKeeperServer.processTxn", (self, it, value) -> self.restores.beginChange()),
+        ofRestores(AFTER, "ZooKeeperServer.processTxn", (self, it, value) -> self.restores.endChange()),
+        ofRestores(BEFORE, "ZKDatabase.fastForwardDataBase", (self, it, value) -> self.restores.beginChange()),
+        ofRestores(AFTER, "ZKDatabase.fastForwardDataBase", (self, it, value) -> self.restores.endChange()),
+        ofRestores(BEFORE, "ZKDatabase.clear", (self, it, value) -> self.restores.clear()),
+        ofRestores(AFTER, "ZKDatabase.clear", (self, it, value) -> self.restores.clear()),
+        ofRestores(AFTER, "ZKDatabase.loadDataBase", (self, it, value) -> self.restores.advance()),
+        ofRestores(AFTER, "quorum/QuorumPeer.loadDataBase", (self, it, value) -> self.restores.advance()),
+        ofRestores(AFTER, "persistence/FileTxnLog.commit", (self, it, value) -> self.restores.advance()),
+        ofRestores(AFTER, "DataTree.deserialize", new LoadHook(Loader::loadedTree)),
+        ofRestores(BEFORE, "persistence/FileTxnSnapLog.processTransaction", new LoadHook(Loader::replay)),
+        ofRestores(BEFORE, "DataTree.createNode", new LoadHook(Loader::beginCreate)),
+        ofRestores(AFTER, "DataTree.createNode", new LoadHook(Loader::endCreate)),
+        ofRestores(BEFORE, "DataTree.reportDigestMismatch", new LoadHook(Loader::mismatch)),
         new Hook(BEFORE, "SessionTrackerImpl.trackSession", "session-opened",
             (self, tracker, arguments) -> self.sessions.track(tracker, arguments)),
         new Hook(BEFORE, "ZooKeeperServer.reopenSession", "session-attached",
@@ -60,6 +81,15 @@ final class HookTable {
         void read(Observer self, Object receiver, Object value) throws ReflectiveOperationException;
     }
 
+    /** It acts only in a Loader, and not in the server itself. */
+    record LoadHook(Loader.Reader reader) implements Reader, Probes.Handler<Server> {
+        @Override
+        public void read(Observer self, Object receiver, Object value) { }
+
+        @Override
+        public void handle(Server server, Object receiver, Object value) { }
+    }
+
     /** The target is below the package org.apache.zookeeper.server. */
     record Hook(Probes.When when, String target, String observation, Reader reader) {
         void reportUnfit(ServerHost host, String why) {
@@ -70,7 +100,8 @@ final class HookTable {
 
     static {
         for (Hook hook : ALL) {
-            PROBES.add(hook.when, "server/" + hook.target, (one, self, value) -> one.observer.run(hook, self, value));
+            PROBES.add(hook.when, "server/" + hook.target, hook.reader instanceof LoadHook inLoader ? inLoader
+                : (one, self, value) -> one.observer.run(hook, self, value));
         }
         // All servers would share the JVM's one registry.
         PROBES.add(INSTEAD, "jmx/MBeanRegistry.register", (one, registry, arguments) -> { });
@@ -78,5 +109,9 @@ final class HookTable {
     }
 
     private HookTable() {
+    }
+
+    private static Hook ofRestores(Probes.When when, String target, Reader reader) {
+        return new Hook(when, target, "bad-restore", reader);
     }
 }

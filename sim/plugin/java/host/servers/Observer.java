@@ -29,6 +29,7 @@ final class Observer {
     private static final String TYPE = "type";
 
     final Sessions sessions = new Sessions(this);
+    final Restores restores;
     private final Server server;
     /** What a hook BEFORE leaves for the hook AFTER. Several threads may be in those methods. */
     private final Map<Thread, Long> remembered = new HashMap<>();
@@ -57,11 +58,14 @@ final class Observer {
 
     Observer(Server server) {
         this.server = server;
+        restores = new Restores(server, this);
     }
 
     void run(HookTable.Hook hook, Object receiver, Object value) {
         try {
-            if (!(value instanceof Throwable) && !server.isKilled()) {
+            if (value instanceof Throwable) {
+                restores.abandon();
+            } else if (!server.isKilled()) {
                 hook.reader().read(this, receiver, value);
             }
         } catch (ReflectiveOperationException | RuntimeException problem) {
@@ -76,7 +80,7 @@ final class Observer {
         sayAbout("", name, values);
     }
 
-    private void sayAbout(String text, String name, long... values) {
+    void sayAbout(String text, String name, long... values) {
         ByteBuffer bytes = ByteBuffer.allocate(VALUES * Long.BYTES);
         for (long value : values) {
             bytes.putLong(value);
@@ -367,6 +371,19 @@ final class Observer {
             say("digest-mismatch", (Long) first(arguments), 0, number(tree, "nodes", "hash", "hash"));
         }
         mismatched = tree;
+    }
+
+    boolean hasMismatched() throws ReflectiveOperationException {
+        return mismatched == Fields.get(database, "dataTree");
+    }
+
+    long logged() {
+        return logged;
+    }
+
+    /** Null before it is loaded. */
+    Object database() {
+        return database;
     }
 
     /** Null before it is loaded, and while a transaction is applied. */

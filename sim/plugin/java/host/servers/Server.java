@@ -37,6 +37,7 @@ final class Server extends Copy {
     private static final int FIRST_REMOTE_PORT = 40_000;
 
     final ServerHost host;
+    final DataFiles files = new DataFiles();
     final Observer observer = new Observer(this);
     final ThreadHolds holds;
     Log log;
@@ -205,6 +206,7 @@ final class Server extends Copy {
             @Override
             public void take(byte[] bytes) {
                 stalls.send(id, bytes);
+                observer.restores.send(bytes);
                 say(Output.SEND, Integer.toUnsignedLong(id), 0, "", bytes);
             }
 

@@ -1,0 +1,53 @@
+#include "checker/causes/restart.h"
+
+#include <string.h>
+
+#include "checker/expect/judged_run.h"
+#include "checker/passes/servers/restores.h"
+
+/* Returns a violation that the original run lacks, and one that a client sees if there is any. */
+static const struct finding *harm_in(const struct record *record, const struct record *original)
+{
+    const struct finding *harm = NULL;
+    for (guint i = 0; i < record->findings->len; i++) {
+        const struct finding *finding = record->findings->pdata[i];
+        const char *subject = finding_subject(finding);
+        if (violation_of(record, subject) == NULL || violation_of(original, subject) != NULL) {
+            continue;
+        }
+        if (guarantee_info(finding->guarantee)->audience == AUDIENCE_CLIENTS) {
+            return finding;
+        }
+        harm = harm == NULL ? finding : harm;
+    }
+    return harm;
+}
+
+char *restart_try(const struct scenario *scenario, const struct simulation_options *options,
+                  const struct finding *finding)
+{
+    g_autofree char *line = restores_crash_line(finding);
+    g_autoptr(owned_scenario) parsed = line == NULL
+                                           ? NULL
+                                           : scenario_parse(scenario->name, scenario->text, strlen(scenario->text),
+                                                            options->seed, run_vocabulary(), NULL);
+    if (parsed == NULL || !scenario_add_fault(parsed, line, options->seed, run_vocabulary(), NULL)) {
+        return NULL;
+    }
+    struct scenario crashing = *scenario; /* the command's options may have changed it */
+    crashing.faults = parsed->faults;
+    g_autoptr(owned_record) record = judged_rerun(&crashing, options, NULL);
+    if (record == NULL) {
+        return NULL;
+    }
+    const struct finding *harm = harm_in(record, finding->record);
+    GString *text = g_string_new(NULL);
+    g_string_printf(text, "With the line `%s`, the original run ", line);
+    if (harm == NULL) {
+        g_string_append(text, "ends before the restart violates another guarantee.");
+    } else {
+        g_string_append_printf(text, "also violates %s:\n", finding_subject(harm));
+        finding_explain(harm, text);
+    }
+    return g_string_free(g_string_append_c(text, '\n'), FALSE);
+}

@@ -1,0 +1,12 @@
+/* restart.h -- What happens if a server does restart from a snapshot that was found to be bad. */
+#ifndef CHECKER_CAUSES_RESTART_H
+#define CHECKER_CAUSES_RESTART_H
+
+#include "checker/finding.h"
+#include "sim/run/simulation.h"
+
+/* Repeats the finding's run with that crash.  Returns new lines of text, or NULL if the finding names no crash. */
+char *restart_try(const struct scenario *scenario, const struct simulation_options *options,
+                  const struct finding *finding);
+
+#endif

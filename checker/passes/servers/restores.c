@@ -1,0 +1,91 @@
+/* durable-server-state, of Apache's server: what it could restart from gives its live state.  Its JVM has tried that. */
+#include "checker/passes/servers/restores.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "checker/history/explain.h"
+#include "sim/record/program_facts.h"
+#include "sim/record/restores.h"
+#include "sim/world/fault.h"
+
+/* The server has written the snapshot since it started, so a fault can have damaged only the logs. */
+static bool is_injected(const struct record *record, const struct observation_row *row)
+{
+    bool is_damaged = false;
+    for (guint i = 0; i < record->faults->len; i++) {
+        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
+        if (fault->node == row->node && fault->seq < row->seq) {
+            is_damaged = fault->kind == FAULT_FLIP_BIT || (is_damaged && fault->kind != FAULT_WIPE_DISK);
+        }
+    }
+    return is_damaged && row->bad_restore.source != RESTORE_PURGED && (row->bad_restore.signs & SIGN_OF_FILES) != 0;
+}
+
+/* Returns the last row after which the server would load that snapshot, or NULL. */
+static const struct observation_row *moment_of(const struct record *record, int64_t index)
+{
+    const struct observation_row *failure = &g_array_index(record->observations, struct observation_row, index);
+    while (failure->bad_restore.source == RESTORE_OLDER && index-- > 0) {
+        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, index);
+        if (row->type == OBSERVE_SNAPSHOT_TAKEN && row->node == failure->node &&
+            row->snapshot_taken.zxid == failure->bad_restore.snapshot) {
+            return row;
+        }
+    }
+    return failure->bad_restore.source == RESTORE_NEWEST ? failure : NULL;
+}
+
+char *restores_crash_line(const struct finding *finding)
+{
+    const struct record *record = finding->record;
+    const struct observation_row *row =
+        g_str_equal(finding->check, CHECK_BAD_RESTORE) ? moment_of(record, finding_evidence_at(finding, 0)->row) : NULL;
+    if (row == NULL) {
+        return NULL;
+    }
+    int64_t server = record_server_id(record, g_array_index(record->nodes, struct node_row, row->node).server);
+    return g_strdup_printf("when %s by server %" PRId64 " since %" PRId64 "us crash server %" PRId64 " for 10ms",
+                           observation_name(row->observation.type), server, row->time_ns / 1000, server);
+}
+
+static void explain(const struct history *history, struct finding *finding, guint index, const char *text)
+{
+    const struct observation_row *row = observation_at(history, index);
+    int64_t source = row->bad_restore.source;
+    const char *words = strstr(text, ": ");
+    g_autofree char *kind = words == NULL ? g_strdup("state") : g_strndup(text, (gsize)(words - text));
+    finding_variant(finding, kind);
+    finding_summary(finding, source == RESTORE_SENT ? "A server sent a snapshot that does not give its own state."
+                                                    : "A server's snapshot and logs do not give its own state.");
+    finding_observation(finding, row, "%s snapshot %s",
+                        source == RESTORE_SENT     ? "had sent"
+                        : source == RESTORE_PURGED ? "had purged a file that it needs for"
+                                                   : "had written",
+                        finding_zxid(finding, row->bad_restore.snapshot));
+    finding_allowed(finding, "with the logs up to %s, it gives the znodes and sessions that the server had then",
+                    finding_zxid(finding, row->bad_restore.zxid));
+    finding_seen(finding, "%s", finding_quote(finding, words == NULL ? "it does not" : words + 2));
+    g_autofree char *crash = restores_crash_line(finding);
+    if (crash != NULL) {
+        finding_detail(finding, "to restart it from there, add: %s", crash);
+    } else if (source == RESTORE_PURGED) {
+        finding_detail(finding, "it restarts from there if it has no newer snapshot that it can read");
+    }
+}
+
+void pass_restores(struct history *history)
+{
+    struct report *report = &history->reports[GUARANTEE_DURABLE_SERVER_STATE];
+    g_autoptr(GHashTable) texts = NULL;
+    for (guint i = 0; history->has_apache && i < history->record->observations->len;
+         i = history_next_news(history, i)) {
+        const struct observation_row *row = observation_at(history, i);
+        if (row->type == OBSERVE_BAD_RESTORE && !is_injected(history->record, row) &&
+            report_violation(report, CHECK_BAD_RESTORE)) {
+            texts = texts != NULL ? texts : fact_texts_of(history->record);
+            const char *text = g_hash_table_lookup(texts, &row->bad_restore.text);
+            explain(history, report->finding, i, text == NULL ? "" : text);
+        }
+    }
+}
