@@ -554,6 +554,22 @@ static bool clients_are_blackholed(const struct scene *scene)
     return found(scene, "partition");
 }
 
+/* ---- threads ---- */
+
+/* Nothing tells whether clients needed that thread, so every other obstacle comes first. */
+static void blame_held_threads(const struct scene *scene)
+{
+    for (guint i = 0; i < scene->servers->len; i++) {
+        if (scene->timeline->nodes[server_at(scene, i)].held_until_ns > scene->now_ns) {
+            blame(scene, server_at(scene, i));
+        }
+    }
+    if (scene->obstacle->nodes->len > 0) {
+        say_blamed(scene, 0, " had a held thread", " had held threads");
+        found(scene, "pause");
+    }
+}
+
 /* ---- all of it ---- */
 
 /* Any node without users may serve one's own protocol.  If its first role has users, any node at all may. */
@@ -583,8 +599,9 @@ struct obstacle obstacle_at(const struct timeline *timeline, const struct outage
                           0};
     choose_servers(&scene);
     if (scene.servers->len > 0 && !lacks_quorum(&scene) && !clients_are_away(&scene) && scene.is_zookeeper &&
-        !lacks_leader(&scene) && !own_servers_fail(&scene) && !leader_is_blackholed(&scene)) {
-        clients_are_blackholed(&scene);
+        !lacks_leader(&scene) && !own_servers_fail(&scene) && !leader_is_blackholed(&scene) &&
+        !clients_are_blackholed(&scene)) {
+        blame_held_threads(&scene);
     }
     g_array_free(scene.servers, TRUE);
     return obstacle;

@@ -65,7 +65,7 @@ static bool is_disturbed(const struct timeline *timeline, const struct outage *o
     for (guint a = 0; a < timeline->record->nodes->len && !is; a++) {
         const struct node_condition *node = &timeline->nodes[a];
         is = node->end != NULL || node->is_paused || node->is_slow || node->is_full ||
-             node->stalled_until_ns > outage->from_ns;
+             MAX(node->stalled_until_ns, node->held_until_ns) > outage->from_ns;
         for (guint b = 0; b < timeline->record->nodes->len && !is; b++) {
             is = links_state(&timeline->links, a, b) != 0;
         }

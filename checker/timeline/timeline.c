@@ -51,6 +51,7 @@ static void change_node(struct timeline *timeline, struct node_condition *node, 
         node->end = fault->kind == FAULT_RESTART ? NULL : fault;
         end_role(timeline, fault->node, node->end, NULL);
         node->is_paused = false;
+        node->held_until_ns = 0;
         node->role = LOOK_USUAL;
         node->own_state = 0;
         node->server = -1;
@@ -136,6 +137,15 @@ static void hear(struct timeline *timeline, const struct observation_row *row)
         break;
     case OBSERVE_STEPPED_DOWN:
         end_role(timeline, row->node, NULL, row);
+        break;
+    case OBSERVE_THREAD_HELD:
+    case OBSERVE_THREAD_HELD_BACK:
+        node->held_until_ns =
+            MAX(node->held_until_ns, row->time_ns + CLAMP(row->any_held_thread.ms, 0, INT32_MAX) * (int64_t)NS_PER_MS);
+        break;
+    case OBSERVE_REACH:
+        node->held_until_ns =
+            row->reach.is_machine_sound != 0 ? MIN(node->held_until_ns, row->time_ns) : node->held_until_ns;
         break;
     case OBSERVE_LOGGED:
     case OBSERVE_EPOCH_ACCEPTED:

@@ -20,7 +20,6 @@ struct node_condition {
     int32_t own_state;                 /* of an own protocol, from 0 */
     int64_t stalled_until_ns;          /* its disk */
     int64_t held_until_ns;             /* one of its threads */
-    uint64_t thread_faults;            /* those of FAULTS_OF_THREADS that are in force */
     int32_t server;                    /* of a client that is connected, or else -1 */
 };
 

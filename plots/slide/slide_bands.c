@@ -71,7 +71,8 @@ static const struct fault_row *end_of(const struct story *story, const struct fa
     }
     int32_t opposite = (int32_t)fault_info((enum fault_kind)fault->kind)->opposite;
     for (const struct fault_row *row = fault + 1; row < fault_at(story, story->faults->len); row++) {
-        if (row->node == fault->node && (row->kind == opposite || (row->kind == FAULT_RESTART && stops(fault)))) {
+        bool undoes = row->kind == opposite && (row->is_end || !fault_is_of_threads(row->kind));
+        if (row->node == fault->node && (undoes || (row->kind == FAULT_RESTART && stops(fault)))) {
             return row;
         }
     }
@@ -122,7 +123,7 @@ static bool cuts_off(const struct story *story, const struct fault_row *fault, c
 static bool hits_machine(const struct story *story, const struct fault_row *fault, const struct diagram_row *row)
 {
     (void)story;
-    return fault->node == row->from && (fault_is(fault->kind, FAULT_CLASS_DISK) ||
+    return fault->node == row->from && (fault_is(fault->kind, FAULT_CLASS_DISK) || fault_is_of_threads(fault->kind) ||
                                         (fault->origin != ORIGIN_CHAOS &&
                                          (fault_is(fault->kind, FAULT_CLASS_CLOCK) || fault->kind == FAULT_SLOW_CPU)));
 }

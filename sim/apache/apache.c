@@ -433,6 +433,11 @@ struct apache_tree apache_tree(struct node *node, struct arena *arena)
 
 /* ---- the node ---- */
 
+bool apache_has_held_thread(const struct node *node)
+{
+    return ((const struct apache *)node)->has_held_thread;
+}
+
 static uint32_t tasks(const struct node *node)
 {
     const struct apache *self = (const struct apache *)node;

@@ -37,6 +37,9 @@ struct apache_waits *apache_waits(struct node *node);
 /* Asks between two steps, which changes nothing.  The answer is as that of jvm_ask(). */
 struct jute_reader apache_ask(struct node *node, enum jvm_input question);
 
+/* By `hold` or `hold-back`, after its last step. */
+bool apache_has_held_thread(const struct node *node);
+
 struct apache_tree {
     struct tree *tree; /* NULL if it has none now */
     uint64_t watches;

@@ -8,6 +8,7 @@
 #include "protocol/base/hash.h"
 #include "protocol/wire/op.h"
 #include "protocol/wire/packet.h"
+#include "sim/chaos/chaos_threads.h"
 #include "sim/time/setting.h"
 #include "sim/world/role.h"
 
@@ -717,6 +718,8 @@ struct chaos *chaos_new(uint64_t seed, const struct chaos_knobs *knobs, instant_
     chaos_stream(seed, "chaos clients", &planner.random);
     planner.last = planner.until;
     chaos_plan_clients(&planner, from);
+    chaos_stream(seed, "chaos threads", &planner.random);
+    chaos_plan_threads(&planner, from);
     if (finale > 0) {
         chaos_stream(seed, "chaos last shift", &planner.random);
         planner.last = planner.until = until;

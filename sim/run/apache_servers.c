@@ -2,6 +2,7 @@
 
 #include "protocol/base/ensure.h"
 #include "sim/apache/apache.h"
+#include "sim/chaos/chaos_threads.h"
 #include "sim/record/known_bugs.h"
 #include "sim/scenario/scenario_configure.h"
 #include "sim/words/printable.h"
@@ -186,6 +187,16 @@ static bool take_version(struct settings *settings, const struct scenario *scena
     return true;
 }
 
+static uint64_t places_lacking(uint32_t path)
+{
+    g_autoptr(GPtrArray) lacks = apache_jar_lacks(path, chaos_thread_places);
+    uint64_t mask = 0;
+    for (guint i = 0; i < lacks->len; i++) {
+        mask |= g_str_equal(lacks->pdata[i], "") ? 0 : UINT64_C(1) << i;
+    }
+    return mask;
+}
+
 static bool open_jars(struct ensemble *ensemble, const struct scenario *scenario, GError **error)
 {
     g_autoptr(GArray) paths = values_of(scenario, &ensemble->settings, SETTING_APACHE);
@@ -197,6 +208,7 @@ static bool open_jars(struct ensemble *ensemble, const struct scenario *scenario
         }
         if (jar != NULL && !g_ptr_array_find(ensemble->jars, jar, NULL)) {
             g_ptr_array_add(ensemble->jars, (gpointer)(uintptr_t)jar);
+            ensemble->knobs.lacking_places |= ensemble->knobs.thread_kinds == 0 ? 0 : places_lacking(path);
             ensemble->has_old_jar |= version_branch(version_of_apache(jar->release)) == ZOOKEEPER_3_8;
         }
     }

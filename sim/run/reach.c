@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "sim/apache/apache.h"
 #include "sim/run/configure.h"
 
 #define DRIFT_PPM_MAX 50000
@@ -157,13 +158,19 @@ static uint64_t known_to(const struct world *world, uint32_t node)
     return known;
 }
 
+static bool is_machine_sound(const struct world_node *node)
+{
+    bool is_held = node->is_apache && node->life == LIFE_UP && apache_has_held_thread(node->node);
+    return !is_held && !node->paused && node->slow_percent <= 100 && !node->disk.full &&
+           node->disk.failing_fsyncs == 0 && llabs(node->clock.drift_ppm) <= DRIFT_PPM_MAX;
+}
+
 static struct condition condition_of(const struct reach *reach, uint32_t index)
 {
     const struct world *world = reach->ensemble->world;
     const struct world_node *node = &world->nodes[index];
     struct condition found = {
-        .is_machine_sound = !node->paused && node->slow_percent <= 100 && !node->disk.full &&
-                            node->disk.failing_fsyncs == 0 && llabs(node->clock.drift_ppm) <= DRIFT_PPM_MAX,
+        .is_machine_sound = is_machine_sound(node),
         .stalled_until = MAX(node->disk_stalled_until, reach->told[index].stalled_until),
     };
     found.from = MAX(world->now, found.stalled_until);
@@ -234,6 +241,26 @@ static bool differs(const struct condition *told, const struct condition *found,
            told->is_machine_sound != found->is_machine_sound || MAX(told->from, now) != found->from;
 }
 
+static void tell(const struct reach *reach, uint32_t node, const struct condition *found)
+{
+    record_observe(reach->record, node, (int64_t)reach->ensemble->world->now,
+                   &(struct observation){OBSERVE_REACH, .reach = {.sound = (int64_t)found->sound,
+                                                                  .open = (int64_t)found->open,
+                                                                  .is_machine_sound = found->is_machine_sound,
+                                                                  .from_ns = (int64_t)found->from}});
+}
+
+void reach_record_threads(struct reach *reach, uint32_t node)
+{
+    const struct world *world = reach->ensemble->world;
+    if (reach->is_on && reach->told[node].is_machine_sound != is_machine_sound(&world->nodes[node])) {
+        struct condition *told = &reach->told[node];
+        told->is_machine_sound = !told->is_machine_sound;
+        told->from = MAX(told->from, world->now);
+        tell(reach, node, told);
+    }
+}
+
 void reach_record(struct reach *reach)
 {
     const struct world *world = reach->ensemble->world;
@@ -248,11 +275,7 @@ void reach_record(struct reach *reach)
     for (uint32_t i = 0; i < world->node_count; i++) {
         const struct condition *found = &reach->found[i];
         if (differs(&reach->told[i], found, world->now) || node_set_has(&reach->reset, i)) {
-            record_observe(reach->record, i, (int64_t)world->now,
-                           &(struct observation){OBSERVE_REACH, .reach = {.sound = (int64_t)found->sound,
-                                                                          .open = (int64_t)found->open,
-                                                                          .is_machine_sound = found->is_machine_sound,
-                                                                          .from_ns = (int64_t)found->from}});
+            tell(reach, i, found);
         }
         reach->told[i] = *found;
         node_set_remove(&reach->reset, i);

@@ -6,7 +6,8 @@
  *
  *   sound links      to these servers, both ways, nothing is blocked, held back, slowed down, lost or reset
  *   open links       these servers get what it sends, however badly, or some of it; none while it is paused
- *   sound machine    it is not paused or slowed down, its disk takes writes, and its clock drifts by 5 % at most
+ *   sound machine    it is not paused or slowed down, none of its threads is held, its disk takes writes, and its
+ *                    clock drifts by 5 % at most
  *   time             from then on: its disk stalls no more, and what was held back on its sound links has arrived
  *
  * A node without such a row is sound in every way.  Whether its process runs is told by other rows.  Bit k of a mask is
@@ -30,5 +31,8 @@ void reach_note(struct reach *reach, const struct fault *fault);
 
 /* Records what the noted faults have changed; after clockwork_refresh(). */
 void reach_record(struct reach *reach);
+
+/* Records whether that server has a held thread now.  A hold excuses nothing while it only waits for one. */
+void reach_record_threads(struct reach *reach, uint32_t node);
 
 #endif

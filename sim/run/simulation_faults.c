@@ -52,6 +52,14 @@ static char *detail_of(const struct simulation *simulation, const struct fault *
     return g_string_free(detail, FALSE);
 }
 
+static world_strike_watcher watch_strike;
+
+static void watch_strikes(struct simulation *simulation)
+{
+    simulation->world->strike_watcher = watch_strike;
+    simulation->world->strike_watcher_self = simulation;
+}
+
 /* A drawn fault has no detail.  Returns on how many it had an effect. */
 static uint32_t carry_out(struct simulation *simulation, const struct fault *fault, struct fault_note note)
 {
@@ -65,6 +73,8 @@ static uint32_t carry_out(struct simulation *simulation, const struct fault *fau
     uint32_t effects = fault_apply(simulation->world, &traced, detail == NULL ? NULL : &note);
     if ((FAULTS_OF_CLIENTS & FAULT_BIT(fault->kind)) != 0) {
         effects = client_faults_begin(simulation->client_faults, fault, note.origin);
+    } else if (fault_is_of_threads((int32_t)fault->kind)) {
+        watch_strikes(simulation);
     } else if (fault_is_of_datagram((int32_t)fault->kind)) {
         clockwork_aim_at_datagrams(simulation->ensemble->clockwork, fault);
     } else if (fault->kind == FAULT_DISK_STALL && note.origin == ORIGIN_SCENARIO) {
@@ -262,6 +272,9 @@ static void watch_strike(void *self, int32_t kind, uint32_t node, uint32_t peer,
     struct simulation *simulation = self;
     const struct fault_info *info = fault_info((enum fault_kind)kind);
     bool hits_once = info->unit == FAULT_UNIT_REQUEST || info->unit == FAULT_UNIT_DATAGRAM;
+    if (fault_is_of_threads(kind)) {
+        reach_record_threads(simulation->reach, node);
+    }
     for (guint i = 0; i < simulation->armed->len;) {
         struct armed_fault *armed = &g_array_index(simulation->armed, struct armed_fault, i);
         bool is_hit = (int32_t)armed->fault.kind == kind &&
@@ -357,8 +370,7 @@ static void arm(struct simulation *simulation, uint32_t index, const struct faul
     struct fault *armed = &g_array_index(simulation->armed, struct armed_fault, at).fault;
     node_set_join(&armed->a, &fault->a);
     node_set_join(&armed->b, &fault->b);
-    simulation->world->strike_watcher = watch_strike;
-    simulation->world->strike_watcher_self = simulation;
+    watch_strikes(simulation);
 }
 
 static void disarm(struct simulation *simulation, uint32_t index)

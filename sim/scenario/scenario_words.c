@@ -454,7 +454,7 @@ static void read_chaos_kinds(struct scenario_line *line, uint32_t word, const ch
     char **names = g_strsplit(list, ",", 64);
     for (char **name = names; *name != NULL && !line->failed; name++) {
         enum fault_kind kind;
-        if (!fault_find(*name, &kind) || ((chaos_kinds() | FAULTS_OF_CLIENTS) >> kind & 1U) == 0) {
+        if (!fault_find(*name, &kind) || ((chaos_kinds() | FAULTS_OF_CLIENTS | FAULTS_OF_THREADS) >> kind & 1U) == 0) {
             line_fail(line, word, "chaos cannot draw the fault '%.40s'", *name);
         } else {
             scenario->chaos_kinds |= FAULT_BIT(kind);

@@ -7,6 +7,7 @@
 #include "sim/record/trace.h"
 #include "sim/world/datagram.h"
 #include "sim/world/fault.h"
+#include "sim/world/thread_hold.h"
 #include "sim/world/world_apache.h"
 #include "sim/world/world_internal.h"
 
@@ -55,6 +56,9 @@ void world_step_node(struct world *world, uint32_t index, struct input *input)
         carry_out_and_read(world, index);
     } else {
         world_carry_out(world, index);
+    }
+    if (node->is_apache && node->holds->changes > 0) {
+        fault_strikes(world, FAULT_HOLD, index, NODE_NONE, 0); /* no line has this value: a thread may have gone on */
     }
     if (node->is_apache) {
         world->inspect_apache(world);

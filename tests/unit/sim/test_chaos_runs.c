@@ -5,6 +5,7 @@
 #include "checker/runs/run_options.h"
 #include "sim/run/apache_servers.h"
 #include "sim/run/drawn_settings.h"
+#include "sim/world/thread_hold.h"
 #include "tests/support/test.h"
 
 #define SECOND ((int64_t)NS_PER_SECOND)
@@ -147,6 +148,33 @@ static void the_library_suits_every_jar(void)
     globfree(&files);
 }
 
+static int64_t count_holding(const char *lines, uint64_t lacking_places)
+{
+    int64_t count = 0;
+    for (uint64_t seed = 1; seed <= 200; seed++) {
+        struct drawn drawn = draw(lines, ALL, seed);
+        drawn.knobs.lacking_places = lacking_places;
+        struct chaos *chaos = chaos_new(seed, &drawn.knobs, 0, 30 * NS_PER_SECOND);
+        bool holds = false;
+        for (guint i = 0; i < chaos->steps->len; i++) {
+            const struct chaos_step *step = &g_array_index(chaos->steps, struct chaos_step, i);
+            holds |= step->kind == FAULT_HOLD && step->value != 0 && thread_hold_of(step->value)->chance_ppm > 0;
+        }
+        count += holds;
+        chaos_free(chaos);
+        scenario_free(drawn.scenario);
+    }
+    return count;
+}
+
+static void some_runs_with_a_jar_hold_threads(void)
+{
+    int64_t holding = count_holding("apache /", 0);
+    CHECK(holding > 30 && holding < 70);
+    CHECK_INT(count_holding("apache /", UINT64_MAX), 0);
+    CHECK_INT(count_holding("", 0), 0);
+}
+
 static const struct test_case cases[] = {
     {"cheap kinds get most seeds, and a tenth keep the whole quiet phase", cheap_kinds_get_most_seeds},
     {"only the faults are shortened, and the kind is told", only_the_faults_are_shortened},
@@ -156,6 +184,7 @@ static const struct test_case cases[] = {
     {"large runs have many of something", large_runs_have_many_of_something},
     {"most runs with a jar damp votes, and no others do", most_runs_with_a_jar_damp_votes},
     {"no jar refuses a setting of the library's chaos", the_library_suits_every_jar},
+    {"some runs with a jar hold threads, at places that it has", some_runs_with_a_jar_hold_threads},
     {NULL, NULL},
 };
 

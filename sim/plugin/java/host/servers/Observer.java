@@ -48,6 +48,8 @@ final class Observer {
     private long logged;
     private long syncZxid;
     private long beforeSync;
+    /** A leader queues transactions before it reads the zxid of its SNAP, so those up to this one may come again. */
+    private long repeatable;
     /** The last transaction that was committed during the synchronisation. */
     private long committed;
     private boolean isLooking;
@@ -197,6 +199,7 @@ final class Observer {
             sayAbout(server.log.takeError() + " " + List.of((Object[]) arguments), "stepped-down", epoch());
         }
         hasRole = false;
+        repeatable = 0;
         isUpToDate = false;
         owesAck = false;
         isSynchronising = false;
@@ -278,6 +281,7 @@ final class Observer {
 
     void loadSnapshot(Object self, Object none) {
         logged = syncZxid;
+        repeatable = syncZxid;
         say("snapshot-loaded", logged);
     }
 
@@ -334,7 +338,10 @@ final class Observer {
     }
 
     void deliver(Object self, Object result) throws ReflectiveOperationException {
-        applied.add(transaction(applying, treeDigest()));
+        if (number(applying, ZXID) > repeatable) {
+            repeatable = 0;
+            applied.add(transaction(applying, treeDigest()));
+        }
         deliverApplied();
         applying = null;
         followIfApplied();
