@@ -1,0 +1,82 @@
+#!/usr/bin/python3
+"""tests/java/holds.py ZKSIM: a scenario holds the threads of Apache's server."""
+import functools
+import os
+import re
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
+from harness import IS_SLOWEST, check, needs, run_tests
+from programs import FOLDER, call, has
+from server_jar import JAR, edited
+
+APACHE = f"--apache={JAR}"
+QUICK = ("clients 2", "set tickTime 200ms", "set bootTime 10ms", "set reconnectPause 20ms")
+RACE = ("servers 3", "script client 1: create /a 1, at 1s get /a watch, at 1500ms get /a",
+        "script client 2: at 1010ms set /a 2", "run for 2s")
+HOLD = "at 900ms hold servers DataTree.updateReadStat 50ms for 500ms"
+
+
+def scenario(*lines, name="a.scn"):
+    (FOLDER / name).write_text("\n".join([*lines, *QUICK, "expect all guarantees", ""]))
+    return name
+
+
+@functools.cache
+def planted():
+    """A write does not wait for the reads before it, and the leader forgets a follower's sync."""
+    return edited("planted", "quorum/CommitProcessor.run skips waitForEmptyPool",
+                  "quorum/Leader.processSync skips sendSync")
+
+
+def test_a_race_shows_only_with_a_hold():
+    call(0, "sweep", scenario(*RACE), scenario(*RACE, HOLD, "expect violated no-lost-watch", name="held.scn"),
+         planted(), "--seeds=1..3", "-j1")
+
+
+def test_a_stall_that_outlasts_a_hold_is_found():
+    name = scenario("servers 3", "script client 1 at 1: create /a 1, at 2s sync /a", "run for 12s",
+                    "at 0s hold servers DataTree.createNode 100ms")
+    has(call(1, "run", name, planted()), "quorum-available is violated")
+
+
+def test_overlaps_restarts_and_ends():
+    name = scenario("servers 1", "set standalone 1", "set preemption 0",
+                    "script client 1: at 1s create /a 1, at 2s get /a, at 3s set /a 2 => ok",
+                    "at 0s hold servers DataTree.createNode 30ms",
+                    "at 0s hold servers DataTree.getData 30ms for 1500ms",
+                    "at 0s hold servers DataTree.setData 1h",
+                    "at 2900ms hold-back servers SessionTracker 1h",
+                    "at 500ms crash servers for 10ms", "quiet from 3500ms", "run for 5s")
+    text = call(0, "run", name, APACHE, "--history=h.db")
+    has(text, "getData 30ms for 1500ms', had no effect, because it held no thread", "server-1 had a held thread")
+    check(text.count("warning:") == 1, text)
+    shown = call(0, "show", "h.db", JAVA_HOME="/nowhere")
+    check(re.findall(r"(\d\.\d)\d+ .*\[thread-held\]", shown) == ["1.0", "3.0"], shown)
+
+
+def test_refusals():
+    has(call(2, "run", scenario(*RACE, HOLD)), "add --apache")
+    has(call(2, "explore", "a.scn"), "use 'run' or 'sweep'")
+    has(call(2, "run", scenario("chaos kinds=hold-back 0s..1s", "run for 2s")), "add --apache")
+    for hold, reason in (("DataTree 1ms", "expected a method"), ("DataTree.getData 10us", "1ms"),
+                         ("DataTree.getData:1 1ms", "a.scn:1: DataTree.getData has no code at line 1"),
+                         ("DataTree.get 1ms", "has no method get"), ("Tree.get 1ms", "has no class Tree")):
+        has(call(2, "run", scenario(f"at 1s hold leader {hold}", *RACE), APACHE), reason)
+
+
+def test_shrinking_keeps_the_hold_at_a_line():
+    needs(IS_SLOWEST)
+    refusal = call(2, "run", scenario(*RACE, HOLD.replace("updateReadStat", "updateReadStat:1")), APACHE)
+    place = f"updateReadStat:{refusal.split()[-1]}"
+    name = scenario(*RACE, HOLD.replace("updateReadStat", place),
+                    "at 0s hold servers Leader.propose 5ms chance 50% depth 3")
+    call(0, "run", name, APACHE)
+    call(0, "shrink", name, planted(), "--quick", "-j1", "-o", "small.scn", "--report=small.html")
+    small = (FOLDER / "small.scn").read_text()
+    check(re.findall(r"(?m)^at .* hold .*\.(\S+)", small) == [place], small)
+    has((FOLDER / "small.html").read_text(), place)
+    has(call(0, "run", "small.scn"), "no-lost-watch is violated")
+
+
+run_tests(globals())
