@@ -42,11 +42,13 @@ static void work(void *self, const void *task, GString *answer)
 /* Returns whether any result is still to come. */
 static bool begin_tasks(struct campaign *campaign, struct worker_pool *pool)
 {
-    for (struct campaign_task task; pool_has_room(pool) && choose(campaign, &task); campaign->begun++) {
+    size_t size = MAX(campaign->task_size, sizeof(struct campaign_task));
+    g_autofree struct campaign_task *task = g_malloc0(size);
+    for (; pool_has_room(pool) && choose(campaign, task); campaign->begun++) {
         if (campaign->work != NULL) {
-            pool_ask(pool, &task, sizeof task);
+            pool_ask(pool, task, size);
         } else {
-            pool_add(pool, campaign->execute(campaign->self, &task), &task, sizeof task);
+            pool_add(pool, campaign->execute(campaign->self, task), task, size);
         }
     }
     return !pool_is_empty(pool);

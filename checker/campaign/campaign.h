@@ -49,6 +49,7 @@ struct campaign {
     /* Optional, and replaces `seeds`.  Returns false if nothing is to begin now, which is the end if nothing runs.
      * Results then arrive as they come. */
     bool (*choose)(void *self, struct campaign_task *task);
+    size_t task_size; /* Optional: `choose` fills a larger struct that begins with the task. */
 
     /* One of these two is set.  `work` runs in a forked worker, which lasts unless `forks_anew`. */
     void (*work)(void *self, const struct campaign_task *task, GString *answer);

@@ -112,12 +112,37 @@ static bool is_as_expected(const struct sweep_job *job, const struct scenario *s
     return outcome_status(outcome) == STATUS_AS_EXPECTED && (!is_strict || judge_warnings(record, outcome));
 }
 
+static void redraw(void *seed, struct simulation *simulation, int64_t at_ns)
+{
+    (void)at_ns;
+    simulation_reseed(simulation, *(const uint64_t *)seed);
+}
+
+static struct scenario *load(const struct sweep_job *job, const char *path, uint64_t seed, GError **error)
+{
+    if (job->text == NULL) {
+        return run_load_scenario(path, seed, job->options, error);
+    }
+    struct scenario *scenario = scenario_parse(path, job->text, strlen(job->text), seed, run_vocabulary(), error);
+    if (scenario != NULL && job->options->without_flaws) {
+        scenario_remove_flaws(scenario);
+    }
+    return scenario;
+}
+
 static bool run_task(const struct sweep_job *job, const struct scenario *scenario, struct record *record,
                      struct sweep_answer *answer, GError **error)
 {
     struct simulation_options simulation =
         run_simulation_options(job->options, answer->seed, job->wants_measures ? RECORD_MESSAGES : job->options->level);
     simulation.events_most = job->events_most;
+    uint64_t redraw_seed = job->redraw_seed;
+    if (job->redraw_ns > 0) {
+        simulation.pause = redraw;
+        simulation.pause_self = &redraw_seed;
+        simulation.pauses_ns = &job->redraw_ns;
+        simulation.pause_count = 1;
+    }
     const struct judging judging = {.repeats = job->trusts_program ? REPEATS_FOR_TREES : REPEATS_AS_NEEDED,
                                     .skips_unfinished = job->events_most > 0,
                                     .has_own_demands = job->wants_mended,
@@ -175,7 +200,7 @@ struct sweep_answer *sweep_worker_run(const struct sweep_job *job, const struct 
         plugin_reader_skip_variables();
     }
     repeat_now_running(answer->path, task->seed, job->options);
-    struct scenario *scenario = run_load_scenario(answer->path, task->seed, job->options, &error);
+    struct scenario *scenario = load(job, answer->path, task->seed, &error);
     if (scenario == NULL || !run_task(job, scenario, record, answer, &error)) {
         bool is_unrepeatable =
             error->domain == REPEATABLE_ERROR || g_error_matches(error, SIMULATION_ERROR, SIMULATION_ERROR_UNSUPPORTED);

@@ -61,6 +61,9 @@ struct sweep_job {
     bool trusts_program;    /* No run is repeated to check determinism. */
     unsigned summed_points; /* see struct judging */
     uint64_t events_most;   /* A longer run has no result.  0: there is no limit. */
+    const char *text;       /* Optional.  It stands for the file of a scenario that has no protocol of its own. */
+    int64_t redraw_ns;      /* From then on a run follows the seed below; 0: it never does. */
+    uint64_t redraw_seed;
 
     /* Optional.  Calls answer_write_note() for a run that has a result.  Coverage has notes of its own instead. */
     void (*note)(const struct scenario *scenario, const struct record *record, GString *out);
