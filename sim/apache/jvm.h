@@ -19,7 +19,7 @@
 
 enum jvm_input {
     JVM_OPEN,    /* rest: the path; the result has the release, the jar's file and its hash */
-    JVM_CHANGES, /* rest: two paths; a result for each struct changed_line, with its members in their order */
+    JVM_CHANGES, /* rest: two paths; subject: 0 for the lines that differ, 1 for their use (changes.h) */
     JVM_PLACES,  /* rest: the path, and places of holds; a result for each, whose text says what the jar lacks */
     JVM_TREE, /* the result has the last zxid, the number of watches, and the tree as in a SNAP; none: it has no tree now */
     JVM_STALL, /* the results say why nothing happens (stalls.c); none: a timer is under way */
@@ -90,22 +90,9 @@ struct apache_jar {
 /* `path` is a GQuark.  Each is opened once.  Returns NULL with an error of the domain PROGRAM_ERROR. */
 const struct apache_jar *apache_jar_open(uint32_t path, GError **error);
 
-/* A line of a jar in which a method differs from that of another jar.  The strings are interned. */
-struct changed_line {
-    uint64_t number; /* 0: the jar has no line numbers */
-    bool has_run;    /* since the last call */
-    const char *file, *method;
-};
-
-/* Returns a new array of them, by class and method, or NULL with a problem.  Both jars have been opened.  Lines are
- * counted only if this process calls it before its first run, and after exec_keep_own_jvms(). */
-GArray *apache_jar_changes(uint32_t path, uint32_t base);
-
 /* Returns a new array with a sentence for each place that the opened jar lacks, and "" for each other.  NULL follows
  * the last place.  The array is shorter after a problem. */
 GPtrArray *apache_jar_lacks(uint32_t path, const char *const *places);
-
-bool jvm_runs(void);
 
 /* What the JVM has used so far.  getrusage() counts it only after its end. */
 double jvm_cpu_seconds(void);

@@ -150,7 +150,7 @@ void guard_judge_unchecked(struct guard *guard)
         if (!target->is_of_library && target->runs > 0 && target->failed_runs == target->runs) {
             guard_gap(guard, GAP_UNKNOWN, guard->is_strict ? STATUS_BROKEN : STATUS_AS_EXPECTED,
                       "%s never passed with the new jar, which may hide what broke; 'zksim run' says why",
-                      target->path);
+                      target->path != NULL ? target->path : "a short run");
         }
     }
 }
@@ -177,7 +177,7 @@ static void keep_gaps(struct guard *guard, struct guard_target *target, struct c
 
 void guard_read_jar_run(struct guard *guard, struct guard_target *target, const command_answer *run)
 {
-    bool has_rules = count_sightings(guard, target, run), is_first = target->runs++ == 0;
+    bool has_rules = count_sightings(guard, target, run), is_first = target->runs++ == target->aimed_runs;
     target->has_checked |= answer_has_checked(run);
     if (run->findings->len == 0 && outcome_status(&run->outcome) != STATUS_AS_EXPECTED && run->outcome.failed == 0 &&
         !target->is_of_library && !target->removes_flaws) {

@@ -165,11 +165,6 @@ void changed_code_count(struct changed_code *code, guint site, void *subject)
     add_job(&g_array_index((GArray *)code->sites->pdata[site], struct site, 0), subject);
 }
 
-unsigned changed_code_jobs(const struct changed_code *code, guint site)
-{
-    return g_array_index((GArray *)code->sites->pdata[site], struct site, 0).jobs;
-}
-
 /* ---- gcov's reports ---- */
 
 static void count_site(GArray *sites, guint index, struct bytes counted, void *subject)

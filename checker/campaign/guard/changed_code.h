@@ -22,7 +22,7 @@ struct missed_code {
 };
 
 struct changed_sum {
-    unsigned lines, lines_run, branches, branches_run;
+    unsigned lines, lines_run, lines_held, branches, branches_run;
     GArray *missed; /* holds struct missed_code; the caller frees it */
 };
 
@@ -42,7 +42,6 @@ void changed_code_add(struct changed_code *code, struct bytes report, void *subj
 /* For code that counts itself: it has so many sites, and no sources. */
 struct changed_code *changed_code_of_sites(guint count);
 void changed_code_count(struct changed_code *code, guint site, void *subject);
-unsigned changed_code_jobs(const struct changed_code *code, guint site);
 
 /* Says why nothing was measured, or returns NULL. */
 const char *changed_code_problem(const struct changed_code *code);

@@ -135,9 +135,9 @@ static bool add_changed_code(struct guard *guard)
         return false;
     }
     enum exit_status status = guard->is_strict ? STATUS_BROKEN : STATUS_AS_EXPECTED;
-    const char *problem = guard->jars == NULL            ? changed_code_problem(guard->changed)
-                          : guard->jars->lines->len == 0 ? "no method of the new jar differs from the base's"
-                                                         : NULL;
+    const char *problem = guard->jars == NULL                   ? changed_code_problem(guard->changed)
+                          : guard->jars->aiming.lines->len == 0 ? "no method of the new jar differs from the base's"
+                                                                : NULL;
     if (problem != NULL) {
         guard_gap(guard, GAP_UNKNOWN, status, "the changed lines were not measured, because %s", problem);
         return true;
@@ -175,13 +175,17 @@ static bool add_changes(struct guard *guard)
     return lost > 0;
 }
 
-static bool has_mended(const struct guard_jars *jars)
+/* Any edit of a jar may reorder its threads, so there only a measure counts. */
+static bool shows_change(const struct guard *guard, const struct comparison *comparison)
 {
-    bool has = false;
-    for (guint i = 0; jars != NULL && i < jars->suspects->len; i++) {
-        has |= ((const struct suspect *)jars->suspects->pdata[i])->state == SUSPECT_CONFIRMED;
+    bool shows = guard->jars == NULL && comparison->behaviour == BEHAVIOUR_DIFFERENT;
+    for (guint i = 0; guard->jars != NULL && i < comparison->scenario_count; i++) {
+        const GArray *differences = comparison->scenarios[i].differences;
+        for (guint k = 0; differences != NULL && k < differences->len; k++) {
+            shows |= g_array_index(differences, struct difference, k).estimate.is_real;
+        }
     }
-    return has;
+    return shows;
 }
 
 void guard_conclude(struct guard *guard)
@@ -198,7 +202,8 @@ void guard_conclude(struct guard *guard)
     }
     const struct comparison *comparison = guard->comparison;
     bool is_incomplete = outcome_status(&guard->outcome) != STATUS_AS_EXPECTED;
-    bool has_changed = add_changes(guard) || has_mended(guard->jars);
+    bool has_changed = add_changes(guard) || suspects_find(guard->jars, JARS_MENDED) != NULL;
+    bool clients_differ = suspects_find(guard->jars, JARS_CHANGED) != NULL;
     bool is_unexercised = add_changed_code(guard);
     struct check_outcome gaps = guard->outcome;
     gaps.asked = 0; /* The usual gaps explain why not all scenarios were checked. */
@@ -208,15 +213,15 @@ void guard_conclude(struct guard *guard)
     if (comparison != NULL) {
         add_comparison(&guard->outcome, comparison);
         is_incomplete |= comparison->outcome.failed == 0 && outcome_status(&comparison->outcome) != STATUS_AS_EXPECTED;
-        has_changed |= comparison->behaviour == BEHAVIOUR_DIFFERENT;
+        has_changed |= shows_change(guard, comparison);
     }
     /* The result names the reason for the status. */
-    guard->result = guard->failure != NULL      ? GUARD_BROKE
-                    : is_incomplete             ? GUARD_INCOMPLETE
-                    : guard->outcome.failed > 0 ? GUARD_CHANGED
-                    : is_unexercised            ? GUARD_NOT_EXERCISED
-                    : has_changed               ? GUARD_CHANGED
-                    : comparison == NULL        ? GUARD_NOT_COMPARED
-                                                : GUARD_SAME;
+    guard->result = guard->failure != NULL                        ? GUARD_BROKE
+                    : is_incomplete                               ? GUARD_INCOMPLETE
+                    : guard->outcome.failed > 0 || clients_differ ? GUARD_CHANGED
+                    : is_unexercised                              ? GUARD_NOT_EXERCISED
+                    : has_changed                                 ? GUARD_CHANGED
+                    : comparison == NULL                          ? GUARD_NOT_COMPARED
+                                                                  : GUARD_SAME;
     ensure(guard->result > GUARD_INCOMPLETE || outcome_status(&guard->outcome) != STATUS_AS_EXPECTED);
 }

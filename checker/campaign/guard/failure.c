@@ -17,7 +17,7 @@
 
 char *guard_file_for(const struct guard *guard, const struct guard_target *target, uint64_t seed, enum output_kind kind)
 {
-    g_autofree char *name = g_path_get_basename(target->path);
+    g_autofree char *name = g_path_get_basename(target->named_after != NULL ? target->named_after : target->path);
     int length = (int)(strlen(name) - (g_str_has_suffix(name, ".scn") ? strlen(".scn") : 0));
     const char *ending = kind == OUTPUT_SCHEDULE ? "schedule" : kind == OUTPUT_PAGE ? "html" : "scn";
     g_autofree char *file = g_strdup_printf("%.*s-%" G_GUINT64_FORMAT, length, name, seed);
@@ -64,7 +64,7 @@ static char **arguments_of(const struct guard_failure *failure)
 {
     const struct guard_target *target = failure->target;
     g_autoptr(GStrvBuilder) arguments = g_strv_builder_new();
-    if (target->part == PART_DRAWN) {
+    if (target->path == NULL) {
         g_strv_builder_add_many(arguments, "drawn", "--seeds", NULL);
         guard_add_argument(arguments, "%" G_GUINT64_FORMAT "..%" G_GUINT64_FORMAT, failure->seed, failure->seed);
     } else if (target->is_reproduction && failure->jar == NULL) {
@@ -150,14 +150,10 @@ static bool shrink_into(struct guard *guard, struct guard_failure *failure, cons
 }
 
 /* The page names the scenario's file, so it can be made only after this.  An earlier one goes with its scenario. */
-void guard_shrink(struct guard *guard, struct guard_failure *failure, int64_t time_us)
+static void shrink_failure(struct guard *guard, struct guard_failure *failure, int64_t time_us)
 {
-    g_autofree char *name = g_path_get_basename(failure->target->path);
-    bool is_of_base = failure->jar != NULL && g_strcmp0(failure->jar, guard->base.name) == 0;
-    g_autofree char *prefixed = g_strconcat(is_of_base ? "base-" : "", name, NULL); /* Both jars may fail one seed. */
-    const struct guard_target named = {.path = prefixed};
-    g_autofree char *file = guard_file_for(guard, &named, failure->seed, OUTPUT_SCENARIO);
-    g_autofree char *page = guard_file_for(guard, &named, failure->seed, OUTPUT_PAGE);
+    g_autofree char *file = guard_file_for(guard, failure->target, failure->seed, OUTPUT_SCENARIO);
+    g_autofree char *page = guard_file_for(guard, failure->target, failure->seed, OUTPUT_PAGE);
     g_autofree char *file_name = g_path_get_basename(file);
     g_autofree char *page_name = g_path_get_basename(page);
     g_autoptr(GError) error = NULL;
@@ -296,15 +292,14 @@ void guard_follow_up(struct guard *guard)
     failure->command = guard_command_of(guard, failure);
     if (target->part == PART_EXPLORATIONS) {
         g_file_get_contents(target->path, &failure->scenario, NULL, NULL);
-    } else if (target->part != PART_DRAWN && failure->harm == HARM_VIOLATION && guard->shrinks &&
-               failure->file == NULL) {
+    } else if (target->path != NULL && failure->harm == HARM_VIOLATION && guard->shrinks && failure->file == NULL) {
         /* A moment is left for the page, the base and the comparison.  A jar would use any time that it gets. */
         int64_t time_us = guard_left_us(guard) - 2 * LEAST_US;
-        guard_shrink(guard, failure, MAX(failure->jar != NULL ? MIN(time_us, JAR_SHRINKING_US) : time_us, LEAST_US));
+        shrink_failure(guard, failure, MAX(failure->jar != NULL ? MIN(time_us, JAR_SHRINKING_US) : time_us, LEAST_US));
     }
     failure->scenario = failure->scenario == NULL ? NULL : only_statements(failure->scenario);
 
-    const char *reader = target->part == PART_EXPLORATIONS ? "replay" : target->part == PART_DRAWN ? "explore" : "run";
+    const char *reader = target->part == PART_EXPLORATIONS ? "replay" : target->path == NULL ? "explore" : "run";
     g_auto(GStrv) of_file = g_strsplit(reader, " ", 1);
     failure->file_command = failure->file == NULL ? NULL : command_line(of_file, failure->file, NULL);
     g_autofree char *cause_in_file =

@@ -10,6 +10,7 @@
 
 /* The search leaves this share of the budget to the comparison, or to shrinking if it finds something late. */
 #define RESERVE_PERCENT 22
+#define JAR_RESERVE_PERCENT 10
 #define COMPARE_LEAST_US G_USEC_PER_SEC
 #define COMPARE_AFTER_FAILURE_US (5 * (int64_t)G_USEC_PER_SEC)
 
@@ -76,7 +77,8 @@ void guard_run(struct guard *guard)
     /* A changed policy must fail no job.  It is judged once, in the conclusion. */
     bool was_accepted = g_strcmp0(g_getenv("ZKSIM_ACCEPT"), "all") == 0;
     g_setenv("ZKSIM_ACCEPT", "all", TRUE);
-    int64_t reserve_us = guard->shrinks || can_compare(guard) ? guard->budget_us / 100 * RESERVE_PERCENT : 0;
+    int64_t percent = guard->jars != NULL ? JAR_RESERVE_PERCENT : RESERVE_PERCENT;
+    int64_t reserve_us = guard->shrinks || can_compare(guard) ? guard->budget_us / 100 * percent : 0;
     (guard->jars != NULL ? guard_search_jars : guard_search)(guard, reserve_us);
     bool search_has_failed = guard->failure != NULL;
     if (search_has_failed) {

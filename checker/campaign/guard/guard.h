@@ -40,11 +40,13 @@ enum guard_part {
 /* The last entry is NULL. */
 extern const char *const guard_part_names[PART_COUNT + 1];
 
-/* A target is a scenario that is swept or explored, or else the drawn explorations. */
+/* A target is a scenario that is swept or explored, or else the drawn ones. */
 struct guard_target {
     enum guard_part part;
-    char *path;     /* is NULL for the drawn explorations */
-    char *protocol; /* is the full path of its own protocol, or NULL */
+    char *path;              /* is NULL for the drawn scenarios */
+    char *text;              /* is set with jars, if lines about threads can be added to the scenario */
+    const char *named_after; /* replaces the path in the names of its failures' files, or is NULL */
+    char *protocol;          /* is the full path of its own protocol, or NULL */
     bool removes_flaws;
     bool is_of_library;   /* It was written for today's policies, so it may miss its bounds without harm. */
     bool is_reproduction; /* It shows a bug, and runs to see whether it still does: once, unless it is a jar's. */
@@ -60,12 +62,12 @@ struct guard_target {
     double charged; /* The target that was charged least for its reach gets its part's next job. */
     unsigned running;
     bool is_finished;
-    unsigned skipped;              /* counts the seeds that did not suit a jar */
-    bool may_be_refused;           /* is set for an exploration that the user did not name */
-    unsigned starved;              /* counts the explorations to which a busy machine gave too little time */
-    struct check_outcome explored; /* is that of its latest exploration */
-    struct check_outcome idle;     /* has what every sweep of it has left with nothing to check */
-    uint64_t failed_runs;          /* with the new jar */
+    unsigned skipped;                 /* counts the seeds that did not suit a jar */
+    bool may_be_refused;              /* is set for an exploration that the user did not name */
+    unsigned starved;                 /* counts the explorations to which a busy machine gave too little time */
+    struct check_outcome explored;    /* is that of its latest exploration */
+    struct check_outcome idle;        /* has what every sweep of it has left with nothing to check */
+    uint64_t failed_runs, aimed_runs; /* with the new jar */
     uint64_t runs, complete, states;
     bool has_checked;
 };
@@ -272,9 +274,6 @@ enum guard_base_does guard_read_base(const struct child *job, const struct guard
 /* Returns FOLDER/SCENARIO-SEED.ENDING, in a new string.  It adds a number if somebody else's file has that name. */
 char *guard_file_for(const struct guard *guard, const struct guard_target *target, uint64_t seed,
                      enum output_kind kind);
-
-/* Sets its `scenario` and `file`, if that succeeds within the time. */
-void guard_shrink(struct guard *guard, struct guard_failure *failure, int64_t time_us);
 
 /* Fills in what the search left open of `failure`. */
 void guard_follow_up(struct guard *guard);

@@ -1,153 +1,110 @@
 #include "checker/campaign/guard/jars.h"
 
-#include <glib/gstdio.h>
-
 #include "sim/host/terminal.h"
 
-#define BASE_EVERY 3U                 /* The base runs one of so many seeds in any case, which shows what was mended. */
+#define TWIN_EVERY 6U                 /* of the short runs */
 #define SKIPS_MOST 5U                 /* A scenario that has not run after so many seeds does not suit a jar. */
 #define FRESH_SEEDS UINT64_C(1000000) /* lie so far behind the first seed of the search */
 
-/* These are shares of the budget. */
-#define SHRINKING_SHARE 0.15
-#define TRYING_SHARE 0.15
-#define LATER_SHARE 0.35 /* for all suspects that are not urgent */
+/* Suspects that are not urgent get at most these shares of the time so far. */
+#define LATER_SHARE 0.25
+#define LATER_SHARE_IN_UPGRADE 0.5
+#define PATIENCE_SECONDS 200.0 /* A suspect gets its number of seeds once more in so much CPU time. */
 
-#define SHRINKING_LEAST_US (10 * (int64_t)G_USEC_PER_SEC)
-#define TRYING_LEAST_SECONDS 45.0
-
-/* The `count` of a task. */
-enum { RUNS_NEW_JAR, RUNS_BOTH, TRIES_SUSPECT };
+/* The urgent suspects of a short search may exceed its budget by so much CPU time. */
+#define OVERTIME_US (20 * (int64_t)G_USEC_PER_SEC)
 
 struct jar_search {
     struct guard *guard;
     struct guard_shares shares;
-    struct campaign
-        campaign;          /* The subjects of its tasks are the targets, and then the shrunk scenarios of suspects. */
-    struct suspect *tried; /* gets all jobs, or is NULL */
-    struct suspect *to_shrink; /* waits for the workers to end, or is NULL */
-    uint64_t first_fresh, next_fresh;
+    struct campaign campaign;
+    const struct suspect *tried; /* has asked for the latest task, or is NULL */
     double later_seconds;
     bool has_ended;
-    bool has_overrun; /* A suspect has begun after the time was over. */
 };
-
-/* ---- which suspect is next ---- */
-
-static double budget_seconds(const struct guard *guard)
-{
-    return (double)guard->budget_us / 1e6 * guard->jobs;
-}
-
-static bool is_urgent(const struct guard_jars *jars, const struct suspect *suspect)
-{
-    return suspect->side == CHANGED && !jars_share_bug(jars, suspect->failure.signature);
-}
-
-static bool needs_shrinking(const struct guard *guard, const struct suspect *suspect)
-{
-    return guard->shrinks && suspect->run->target->part == PART_CHAOS && suspect->run->harm == HARM_VIOLATION;
-}
-
-/* A scenario of the library may show the same failure sooner than shrinking does, most of all in an upgrade. */
-static bool is_due(const struct jar_search *search, const struct suspect *suspect)
-{
-    const struct guard *guard = search->guard;
-    bool is_early = needs_shrinking(guard, suspect) && guard_share(guard) < 0.5;
-    if (is_urgent(guard->jars, suspect)) {
-        return !(is_early && jars_are_upgrade(guard->jars)) &&
-               (guard_left_us(guard) > 0 || (!search->has_overrun && suspect_to_blame(guard->jars) == NULL));
-    }
-    return !is_early && guard_left_us(guard) > search->shares.reserve_us &&
-           search->later_seconds < LATER_SHARE * budget_seconds(guard);
-}
-
-static struct suspect *next_suspect(const struct jar_search *search)
-{
-    const struct guard_jars *jars = search->guard->jars;
-    struct suspect *next = NULL;
-    int best = 0;
-    for (guint i = 0; i < jars->suspects->len; i++) {
-        struct suspect *suspect = jars->suspects->pdata[i];
-        int rank = 1 + 2 * !needs_shrinking(search->guard, suspect) + is_urgent(jars, suspect);
-        if (suspect->state == SUSPECT_WAITS && rank > best && !suspect_is_settled(jars, suspect) &&
-            is_due(search, suspect)) {
-            next = suspect;
-            best = rank;
-        }
-    }
-    return next;
-}
-
-static void begin_trying(struct jar_search *search, struct suspect *suspect)
-{
-    suspect->state = SUSPECT_IS_TRIED;
-    search->tried = suspect;
-    search->has_overrun = guard_left_us(search->guard) <= 0;
-    search->first_fresh = search->next_fresh;
-}
 
 /* ---- the tasks ---- */
 
-/* Chaos may still decide about a suspect, and then needs as many runs of the base. */
-static bool wants_both(const struct guard *guard, const struct guard_target *target, uint64_t seed)
+/* A written scenario runs as it is, with both jars in step, and with holds, in turns.  The library's get no holds,
+ * because a short run is cheaper. */
+static void aim_task(struct guard *guard, struct jar_task *task)
 {
-    bool wants = (seed - guard->seed) % BASE_EVERY == 0 || target->is_reproduction;
-    for (guint i = 0; target->part == PART_CHAOS && i < guard->jars->suspects->len; i++) {
-        const struct suspect *suspect = guard->jars->suspects->pdata[i];
-        wants |= suspect->state == SUSPECT_UNDECIDED && suspect->run->target->part == PART_CHAOS &&
-                 suspect->side == CHANGED && suspect_is_news(guard->jars, suspect);
-    }
-    return wants;
+    const struct guard_target *target = task->trial.target;
+    uint64_t turn = task->trial.seed - guard->seed;
+    bool is_twin = turn % (target->path == NULL ? TWIN_EVERY : 4) == 1;
+    bool has_holds = !target->is_of_library && turn % 4 > 1;
+    task->trial.is_aimed = target->path == NULL || (target->text != NULL && (is_twin || has_holds));
+    task->trial.aim = aiming_draw(&guard->jars->aiming, is_twin);
+    /* The base's failures show what was mended. */
+    bool seeks_mended = turn % 12 == 2 && !target->is_of_library;
+    seeks_mended |= jars_are_upgrade(guard->jars) && target->is_of_library && (turn == 0 || target->is_reproduction);
+    task->sides = is_twin || seeks_mended ? BOTH_SIDES : 1U << CHANGED;
 }
 
-static bool choose(void *self, struct campaign_task *task)
+static bool choose(void *self, struct campaign_task *head)
 {
     struct jar_search *search = self;
-    const struct guard *guard = search->guard;
+    struct guard *guard = search->guard;
+    struct jar_task *task = (struct jar_task *)head;
+    bool is_upgrade = jars_are_upgrade(guard->jars);
     /* Whoever upgrades wants to hear of all that differs. */
-    search->has_ended |= !jars_are_upgrade(guard->jars) && suspect_to_blame(guard->jars) != NULL;
-    if (search->has_ended || search->to_shrink != NULL) {
+    search->has_ended |= !is_upgrade && suspects_find(guard->jars, JARS_BROKE) != NULL;
+    if (search->has_ended) {
         return false;
     }
-    struct suspect *suspect = search->tried == NULL ? next_suspect(search) : NULL;
-    if (suspect != NULL && needs_shrinking(guard, suspect)) {
-        search->to_shrink = suspect;
-        return false;
-    }
-    if (suspect != NULL) {
-        begin_trying(search, suspect);
-    }
-    if (search->tried != NULL) {
-        *task = (struct campaign_task){.number = task->number, .seed = search->next_fresh++, .count = TRIES_SUSPECT};
-        if (search->tried->shrunk.path != NULL) {
-            g_ptr_array_find(guard->jars->suspects, search->tried, &task->subject);
-            task->subject += guard->targets->len;
-        } else {
-            g_ptr_array_find(guard->targets, search->tried->run->target, &task->subject);
-        }
+    double seconds = guard_cpu_seconds(guard);
+    bool is_late = guard_left_us(guard) <= search->shares.reserve_us;
+    bool wants_only_urgent =
+        is_late || search->later_seconds > (is_upgrade ? LATER_SHARE_IN_UPGRADE : LATER_SHARE) * seconds;
+    if (guard_left_us(guard) * guard->jobs > -OVERTIME_US &&
+        suspects_next(guard->jars, 1 + seconds / PATIENCE_SECONDS, wants_only_urgent, task)) {
+        search->tried = task->suspect;
         return true;
     }
-    const struct guard_target *target = guard_begin_job(guard, &search->shares, task);
-    task->count = target != NULL && wants_both(guard, target, task->seed) ? RUNS_BOTH : RUNS_NEW_JAR;
-    return target != NULL;
-}
-
-static struct guard_target *target_of(const struct jar_search *search, const struct campaign_task *task)
-{
-    const GPtrArray *targets = search->guard->targets;
-    return task->subject < targets->len
-               ? targets->pdata[task->subject]
-               : &((struct suspect *)search->guard->jars->suspects->pdata[task->subject - targets->len])->shrunk;
+    *task = (struct jar_task){0};
+    search->tried = NULL;
+    task->trial.target = guard_begin_job(guard, &search->shares, head);
+    task->trial.seed = head->seed;
+    if (task->trial.target != NULL) {
+        aim_task(guard, task);
+    }
+    return task->trial.target != NULL;
 }
 
 static void work(void *self, const struct campaign_task *task, GString *answer)
 {
-    struct jar_search *search = self;
-    jar_runs_make(search->guard->jars, target_of(search, task), task->seed, task->count != RUNS_NEW_JAR, answer);
+    const struct jar_search *search = self;
+    jar_runs_make(search->guard->jars, (const struct jar_task *)task, answer);
 }
 
 /* ---- their results ---- */
+
+/* Returns the run as a failure with its command.  The scenario of an aimed trial goes to a file, which `written` names. */
+static struct guard_failure *run_of(struct guard *guard, const struct trial *trial, guint side,
+                                    struct guard_target *written)
+{
+    const struct guard_target *target = trial->target;
+    if (trial->is_aimed) {
+        const char *name = target->path != NULL ? target->path : guard_part_names[PART_DRAWN];
+        g_autofree char *last = g_path_get_basename(name);
+        g_autofree char *stem = g_strconcat(side == BASE ? "base-" : "whole-", last, NULL);
+        *written =
+            (struct guard_target){.part = target->part, .named_after = name, .removes_flaws = target->removes_flaws};
+        written->path = guard_file_for(guard, &(struct guard_target){.path = stem}, trial->seed, OUTPUT_SCENARIO);
+        g_autofree char *lines = aim_text(&trial->aim, target->text, guard->jars->aiming.lines, side == BASE);
+        g_autofree char *text =
+            g_strdup_printf("# Written by `zksim guard` for seed %" G_GUINT64_FORMAT ".\n%s", trial->seed, lines);
+        g_autoptr(GError) error = NULL;
+        if (!output_write(written->path, OUTPUT_SCENARIO, text, strlen(text), &error)) {
+            guard_gap(guard, GAP_OUTPUT_LOST, (enum exit_status)status_of_error(error), "%s", error->message);
+        }
+    }
+    struct guard_failure *run = g_new(struct guard_failure, 1);
+    *run = (struct guard_failure){
+        .target = trial->is_aimed ? written : target, .seed = trial->seed, .jar = guard->jars->paths[side]};
+    run->command = guard_command_of(guard, run);
+    return run;
+}
 
 static void note_once(struct guard *guard, const char *note)
 {
@@ -156,74 +113,110 @@ static void note_once(struct guard *guard, const char *note)
     }
 }
 
-/* The library has scenarios for settings that only zksim's server has. */
-static void skip_seed(struct guard *guard, struct guard_target *target, const struct jar_runs *runs)
+static void blame_error(struct jar_search *search, const struct trial *trial, guint side, const char *error)
 {
-    if (!target->is_of_library) {
+    struct guard_target written = {0};
+    struct guard_failure *run = run_of(search->guard, trial, side, &written);
+    guard_gap(search->guard, GAP_UNKNOWN, STATUS_BROKEN, "only %s cannot run %s with seed %" G_GUINT64_FORMAT ": %s",
+              run->jar, run->target->path, run->seed, error);
+    search->has_ended = true;
+    guard_failure_free(run);
+    g_free(written.path);
+}
+
+/* The library has scenarios for settings that only zksim's server has. */
+static void skip_seed(struct guard *guard, const struct trial *trial, const char *error)
+{
+    struct guard_target *target = trial->target;
+    if (target->is_of_library) {
+        if (target->runs == 0 && ++target->skipped == SKIPS_MOST) {
+            target->is_finished = true;
+            outcome_gap(&guard->usual, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "%s %s", target->path,
+                        error == NULL ? "takes too long with a jar" : "needs zksim's own server");
+        }
+    } else if (trial->is_aimed) {
+        outcome_gap(&guard->outcome, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "an aimed run has no result: %s", error);
+    } else if (!target->is_finished) {
         target->is_finished = true;
-        guard_gap(guard, GAP_LEFT_OUT, STATUS_BROKEN, "%s could not run: %s", target->path,
-                  runs->errors[runs->errors[CHANGED] != NULL ? CHANGED : BASE]);
-    } else if (target->runs == 0 && ++target->skipped == SKIPS_MOST) {
-        target->is_finished = true;
-        outcome_gap(&guard->usual, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "%s %s", target->path,
-                    runs->is_too_long ? "takes too long with a jar" : "needs zksim's own server");
+        guard_gap(guard, GAP_LEFT_OUT, STATUS_BROKEN, "%s could not run: %s", target->path, error);
     }
 }
 
-static void take_runs(struct jar_search *search, const struct campaign_task *task, const struct jar_runs *runs)
+static void take_error(struct jar_search *search, const struct jar_task *task, const struct jar_runs *runs)
+{
+    guint side = runs->errors[BASE] != NULL ? BASE : CHANGED;
+    if (runs->is_too_long || runs->is_refused || runs->errors[other_side(side)] != NULL) {
+        skip_seed(search->guard, &task->trial, runs->errors[side]);
+    } else if (task->sides != BOTH_SIDES) {
+        suspects_repeat(search->guard->jars, &task->trial);
+    } else if (!search->has_ended) {
+        blame_error(search, &task->trial, side, runs->errors[side]);
+    }
+}
+
+/* A line that guard has added may do nothing, and that is no gap of the scenario. */
+static void count_search_run(struct guard *guard, const struct trial *trial, const struct jar_runs *runs)
+{
+    struct guard_target *target = trial->target;
+    const command_answer *run = runs->answers[CHANGED];
+    if (trial->is_aimed) {
+        target->runs++;
+        target->aimed_runs++;
+        target->has_checked |= answer_has_checked(run);
+    } else {
+        policies_move(run->policies, guard->policies);
+        guard_read_jar_run(guard, target, run);
+    }
+    guard->jars->twins += trial_is_twin(trial) && runs->answers[BASE] != NULL;
+    target->failed_runs += run->outcome.failed > 0 && symptoms_have_failure(runs->symptoms[CHANGED]);
+}
+
+static void take_runs(struct jar_search *search, const struct jar_task *task, const struct jar_runs *runs)
 {
     struct guard *guard = search->guard;
-    struct guard_target *target = target_of(search, task);
+    struct guard_target *target = task->trial.target;
+    bool is_of_search = task->suspect == NULL && !task->is_repeated;
+    bool has_error = runs->is_too_long || runs->errors[BASE] != NULL || runs->errors[CHANGED] != NULL;
+    if (is_of_search) {
+        guard_end_job(guard, &search->shares, target, runs->cpu_seconds);
+    } else if (task->suspect != NULL && !suspect_is_urgent(guard->jars, task->suspect)) {
+        search->later_seconds += runs->cpu_seconds;
+    }
+    for (guint i = 0; i < runs->uses->len; i++) {
+        changed_code_count(guard->changed, g_array_index(runs->uses, struct line_use, i).line, target);
+    }
+    aiming_count(&guard->jars->aiming, is_of_search && target->path == NULL ? &task->trial.aim : NULL, runs->uses);
+    if (has_error) {
+        take_error(search, task, runs);
+    } else if (is_of_search) {
+        count_search_run(guard, &task->trial, runs);
+    }
     for (guint i = 0; i < runs->unfit_hooks->len; i++) {
         note_once(guard, runs->unfit_hooks->pdata[i]);
+        search->has_ended = true; /* What is unknown with one jar would count as mended or broken. */
     }
-    for (guint i = 0; i < runs->reached->len; i++) {
-        changed_code_count(guard->changed, g_array_index(runs->reached, guint, i), target);
-    }
-    if (runs->answers[CHANGED] != NULL) {
-        policies_move(runs->answers[CHANGED]->policies, guard->policies);
-    }
-    if (runs->unfit_hooks->len > 0) { /* What is unknown with one jar would count as mended or broken. */
-        target->has_checked |= answer_has_checked(runs->answers[CHANGED]);
-        target->runs++;
-        search->has_ended = true;
-    } else if (!runs->is_refused && (runs->errors[BASE] == NULL) != (runs->errors[CHANGED] == NULL)) {
-        guint side = runs->errors[BASE] != NULL ? BASE : CHANGED;
-        guard_gap(guard, GAP_UNKNOWN, STATUS_BROKEN, "only %s cannot run %s with seed %" G_GUINT64_FORMAT ": %s",
-                  guard->jars->paths[side], target->path, task->seed, runs->errors[side]);
-        search->has_ended = true;
-    } else if (task->count == TRIES_SUSPECT) {
-        struct suspect *suspect = task->seed >= search->first_fresh ? search->tried : NULL;
-        if (suspect != NULL) {
-            suspect_count(guard->jars, suspect, runs, MAX(TRYING_SHARE * budget_seconds(guard), TRYING_LEAST_SECONDS));
-            search->later_seconds += is_urgent(guard->jars, suspect) ? 0 : runs->cpu_seconds;
-            search->tried = suspect->state == SUSPECT_IS_TRIED ? suspect : NULL;
-        }
-    } else if (runs->is_refused || runs->failures[CHANGED] == NULL) {
-        skip_seed(guard, target, runs);
-    } else {
-        guard_read_jar_run(guard, target, runs->answers[CHANGED]);
-        target->failed_runs += runs->answers[CHANGED]->outcome.failed > 0 && runs->failures[CHANGED]->len > 0;
-        suspects_look(guard->jars, target, runs, task->count == RUNS_BOTH);
+    if (!search->has_ended && (!has_error || task->suspect != NULL)) {
+        suspects_take(guard->jars, task, runs);
     }
 }
 
-static enum campaign_verdict take(void *self, const struct campaign_task *task, const struct pool_result *result)
+static enum campaign_verdict take(void *self, const struct campaign_task *head, const struct pool_result *result)
 {
     struct jar_search *search = self;
     struct guard *guard = search->guard;
-    struct guard_target *target = target_of(search, task);
+    const struct jar_task *task = (const struct jar_task *)head;
     if (result->answer == NULL) {
+        struct guard_target written = {0};
+        struct guard_failure *run = run_of(guard, &task->trial, task->sides == 1U << BASE ? BASE : CHANGED, &written);
         guard_gap(guard, GAP_WORKER_LOST, STATUS_MACHINE, "%s has no result with seed %" G_GUINT64_FORMAT ": %s",
-                  target->path, task->seed, result->child->reason);
+                  run->target->path, run->seed, result->child->reason);
+        guard_failure_free(run);
+        g_free(written.path);
         campaign_end(&search->campaign, CAMPAIGN_STOPPED, "a worker died");
         return CAMPAIGN_NO_RESULT;
     }
-    struct jar_runs runs = jar_runs_read(guard->jars, target, task->seed, result->answer);
+    struct jar_runs runs = jar_runs_read(guard->jars, task, result->answer);
     guard->cpu_of_workers += runs.cpu_seconds;
-    if (task->count != TRIES_SUSPECT) {
-        guard_end_job(guard, &search->shares, target, runs.cpu_seconds);
-    }
     take_runs(search, task, &runs);
     jar_runs_clear(&runs);
     return CAMPAIGN_PASSED;
@@ -232,80 +225,60 @@ static enum campaign_verdict take(void *self, const struct campaign_task *task, 
 static void show_progress(void *self)
 {
     const struct jar_search *search = self;
-    terminal_progress(guard_share(search->guard), "%s%s",
-                      search->tried == NULL ? "searching" : "trying fresh seeds for ",
-                      search->tried == NULL ? "" : guard_subject(search->tried->run));
+    terminal_progress(guard_share(search->guard), "%s%s", search->tried == NULL ? "searching" : "trying fresh seeds: ",
+                      search->tried == NULL ? "" : search->tried->symptom.signature);
 }
 
 /* ---- the search ---- */
 
-static void shrink_suspect(struct jar_search *search, struct suspect *suspect)
-{
-    struct guard *guard = search->guard;
-    double before = guard_cpu_seconds(guard);
-    guard_shrink(guard, suspect->run, MAX((int64_t)(SHRINKING_SHARE * (double)guard->budget_us), SHRINKING_LEAST_US));
-    search->later_seconds += is_urgent(guard->jars, suspect) ? 0 : guard_cpu_seconds(guard) - before;
-    suspect->shrunk = (struct guard_target){.part = PART_SCENARIOS, .path = g_strdup(suspect->run->file)};
-    begin_trying(search, suspect);
-}
-
-/* The failure is a copy, because shrinking it further must not change the scenario that the counts are of. */
 static void take_failure(struct guard *guard, const struct suspect *suspect)
 {
-    const struct failure_count *count = suspect_main_count(suspect);
-    const struct guard_failure *run = suspect->run;
+    const struct symptom_count *count = suspect->counts.kinds->pdata[0];
+    const struct symptom *symptom = &suspect->symptom;
     guard->failure = g_new(struct guard_failure, 1);
-    *guard->failure = (struct guard_failure){.target = run->target,
-                                             .seed = run->seed,
-                                             .jar = run->jar,
-                                             .harm = run->harm,
-                                             .guarantee = g_strdup(run->guarantee),
-                                             .summary = g_strdup(run->summary),
-                                             .scenario = g_strdup(run->scenario),
-                                             .file = g_strdup(run->file),
+    *guard->failure = (struct guard_failure){.target = suspect->run->target,
+                                             .seed = suspect->run->seed,
+                                             .jar = suspect->run->jar,
+                                             .harm = symptom->subject != NULL ? HARM_VIOLATION : HARM_EXPECTATION,
+                                             .guarantee = g_strdup(symptom->subject),
+                                             .summary = g_strdup(symptom->headline),
                                              .base = count->hits[BASE] == 0 ? BASE_PASSES : BASE_FAILS_LESS};
 }
 
 static void conclude(struct guard *guard)
 {
     for (guint i = 0; i < guard->jars->suspects->len; i++) {
-        const struct suspect *suspect = guard->jars->suspects->pdata[i];
-        suspect->run->command = guard_command_of(guard, suspect->run);
-        if (!suspect_is_news(guard->jars, suspect)) {
-            if (suspect->run->file != NULL) {
-                g_unlink(suspect->run->file);
-            }
-        } else if (suspect->side == CHANGED && suspect->state != SUSPECT_CONFIRMED) {
-            outcome_gap(&guard->outcome, GAP_UNKNOWN, guard->is_strict ? STATUS_BROKEN : STATUS_AS_EXPECTED,
-                        "whether the change causes '%s' is not decided", suspect->failure.signature);
+        struct suspect *suspect = guard->jars->suspects->pdata[i];
+        enum jar_difference difference = suspect_difference(guard->jars, suspect);
+        if (difference != JARS_NO_NEWS) {
+            suspect->run = run_of(guard, &suspect->first, suspect->side, &suspect->written);
         }
-    }
-    if (suspect_to_blame(guard->jars) != NULL) {
-        take_failure(guard, suspect_to_blame(guard->jars));
+        if (difference == JARS_BROKE && guard->failure == NULL) {
+            take_failure(guard, suspect);
+        } else if (difference == JARS_UNDECIDED) {
+            outcome_gap(&guard->outcome, GAP_UNKNOWN, guard->is_strict ? STATUS_BROKEN : STATUS_AS_EXPECTED,
+                        "whether the change causes '%s' is not decided", suspect->symptom.signature);
+        }
     }
 }
 
 void guard_search_jars(struct guard *guard, int64_t reserve_us)
 {
-    struct jar_search search = {
-        .guard = guard, .shares = {.reserve_us = reserve_us}, .next_fresh = guard->seed + FRESH_SEEDS};
-    int64_t started_us = g_get_monotonic_time();
+    struct jar_search search = {.guard = guard,
+                                .shares = {.reserve_us = reserve_us},
+                                .campaign = {.jobs = guard->jobs,
+                                             .self = &search,
+                                             .choose = choose,
+                                             .task_size = sizeof(struct jar_task),
+                                             .work = work,
+                                             .take = take,
+                                             .progress = show_progress}};
     double before = guard_cpu_seconds(guard);
-    do {
-        if (search.to_shrink != NULL) {
-            shrink_suspect(&search, g_steal_pointer(&search.to_shrink));
-        }
-        search.campaign = (struct campaign){.jobs = guard->jobs,
-                                            .self = &search,
-                                            .choose = choose,
-                                            .work = work,
-                                            .take = take,
-                                            .progress = show_progress};
-        campaign_run(&search.campaign);
-        guard->cpu_of_workers = 0;
-    } while (search.to_shrink != NULL && !search.has_ended && search.campaign.end == CAMPAIGN_COMPLETE);
+    guard->jars->next_fresh = guard->seed + FRESH_SEEDS;
+    campaign_run(&search.campaign);
+    guard->cpu_of_workers = 0;
     if (guard_left_us(guard) <= reserve_us) {
-        double seconds = (double)(g_get_monotonic_time() - started_us) / 1e6;
+        double seconds = campaign_seconds(&search.campaign);
         guard_note_starving(guard, seconds, seconds * guard->jobs, guard_cpu_seconds(guard) - before);
     }
     conclude(guard);

@@ -11,7 +11,8 @@
 struct guard_jars *guard_jars_new(void)
 {
     struct guard_jars *jars = g_new0(struct guard_jars, 1);
-    jars->counts = g_hash_table_new_full(NULL, NULL, NULL, failure_counts_free);
+    jars->seen.kinds = g_ptr_array_new_with_free_func(g_free);
+    jars->due = g_array_new(FALSE, FALSE, sizeof(struct jar_task));
     jars->suspects = g_ptr_array_new_with_free_func(suspect_free);
     return jars;
 }
@@ -21,9 +22,10 @@ void guard_jars_free(struct guard_jars *jars)
     if (jars != NULL) {
         g_free(jars->pairs[BASE][0]);
         g_free(jars->pairs[CHANGED][0]);
-        g_clear_pointer(&jars->lines, g_array_unref);
+        aiming_clear(&jars->aiming);
         g_ptr_array_unref(jars->suspects);
-        g_hash_table_unref(jars->counts);
+        g_ptr_array_unref(jars->seen.kinds);
+        g_array_unref(jars->due);
         g_free(jars);
     }
 }
@@ -53,13 +55,14 @@ bool guard_take_jars(struct guard *guard, const char *changed, const char *base,
     if (!open_jar(jars, CHANGED, changed, error) || !open_jar(jars, BASE, base, error)) {
         return false;
     }
-    jars->lines = apache_jar_changes(jar_path(jars, CHANGED), jar_path(jars, BASE));
-    if (jars->lines == NULL) {
+    GArray *lines = apache_jar_changes(jar_path(jars, CHANGED), jar_path(jars, BASE));
+    if (lines == NULL) {
         g_autofree char *why = apache_take_problem();
         g_set_error(error, USAGE_ERROR, 0, "%s and %s: %s", changed, base, why);
         return false;
     }
-    guard->changed = changed_code_of_sites(jars->lines->len);
+    aiming_init(&jars->aiming, lines, guard->seed);
+    guard->changed = changed_code_of_sites(lines->len);
     guard->base.name = g_strdup(base);
     guard->order.base.set_pairs = jars->pairs[BASE];
     guard->order.changed.set_pairs = jars->pairs[CHANGED];
@@ -68,20 +71,21 @@ bool guard_take_jars(struct guard *guard, const char *changed, const char *base,
 
 /* ---- the changed methods ---- */
 
-static const struct changed_line *line_at(const struct guard *guard, guint index)
-{
-    return &g_array_index(guard->jars->lines, struct changed_line, index);
-}
-
 struct changed_sum guard_jars_sum(const struct guard *guard)
 {
     GArray *missed = g_array_new(FALSE, FALSE, sizeof(struct missed_code));
-    struct changed_sum sum = {.lines = guard->jars->lines->len, .missed = missed};
-    for (guint i = 0; i < sum.lines; i++) {
-        const struct changed_line *line = line_at(guard, i);
+    const struct aiming *aiming = &guard->jars->aiming;
+    struct changed_sum sum = {.missed = missed};
+    for (guint i = 0; i < aiming->lines->len; i++) {
+        const struct changed_line *line = changed_line_at(aiming->lines, i);
+        if (line->only_follows) {
+            continue;
+        }
+        sum.lines++;
+        sum.lines_held += aiming->reaches[i].holds > 0;
         struct missed_code *last =
             missed->len == 0 ? NULL : &g_array_index(missed, struct missed_code, missed->len - 1);
-        if (changed_code_jobs(guard->changed, i) > 0) {
+        if (aiming->reaches[i].runs > 0) {
             sum.lines_run++;
         } else if (last != NULL && last->text == line->method) {
             last->first = MIN(last->first, line->number);
@@ -107,14 +111,16 @@ static gint compare_rarities(gconstpointer a, gconstpointer b)
     return (left->jobs > right->jobs) - (left->jobs < right->jobs);
 }
 
-GPtrArray *suspect_methods(const struct guard *guard, const struct suspect *suspect)
+GPtrArray *jars_methods(const struct guard_jars *jars, const GArray *uses)
 {
     g_autoptr(GArray) methods = g_array_new(FALSE, FALSE, sizeof(struct reached_method));
     const char *name = NULL;
-    const GArray *reached = suspect->side == CHANGED ? suspect_main_count(suspect)->reached : NULL;
-    for (guint i = 0; reached != NULL && i < reached->len; i++) {
-        guint index = g_array_index(reached, guint, i);
-        const struct changed_line *line = line_at(guard, index);
+    for (guint i = 0; i < uses->len; i++) {
+        guint index = g_array_index(uses, struct line_use, i).line;
+        const struct changed_line *line = changed_line_at(jars->aiming.lines, index);
+        if (line->only_follows) {
+            continue;
+        }
         bool is_first = line->method != name;
         if (is_first) {
             name = line->method;
@@ -125,11 +131,11 @@ GPtrArray *suspect_methods(const struct guard *guard, const struct suspect *susp
             g_string_append_printf(method->text, " at %s:", line->file);
         }
         if (method->lines++ < LINES_NAMED) {
-            g_string_append_printf(method->text, "%s%" G_GUINT64_FORMAT, is_first ? "" : ", ", line->number);
+            g_string_append_printf(method->text, "%s%u", is_first ? "" : ", ", line->number);
         } else if (method->lines == LINES_NAMED + 1) {
             g_string_append(method->text, ", ...");
         }
-        method->jobs = MIN(method->jobs, changed_code_jobs(guard->changed, index));
+        method->jobs = MIN(method->jobs, jars->aiming.reaches[index].runs);
     }
     g_array_sort(methods, compare_rarities);
     GPtrArray *texts = g_ptr_array_new_with_free_func(g_free);

@@ -1,73 +1,115 @@
 /* jars.h -- Guard with two jars of Apache's server.  Both have bugs, so a failure alone blames neither.
  *
- * A kind of failure that only one jar shows with a seed is a suspect.  Its run is shrunk if chaos drew it, and both
- * jars then run that scenario with fresh seeds.  The suspect is confirmed if the other jar shows it clearly less often.
+ * A symptom is a kind of failure, or something else by which a run stands out.  If only one jar shows it with a seed,
+ * it is a suspect.  Both jars then run that scenario with fresh seeds.  The suspect is confirmed if the other jar shows
+ * it clearly less often.
  *
  *   jars.c        opens the jars, and names the changed methods
+ *   aim.h         draws short scenarios and holds
  *   jar_search.c  chooses the runs
  *   jar_runs.c    makes them, in workers that keep their JVM
- *   suspects.c    counts their failures, and decides
+ *   twins.h       compares what clients saw in two of them
+ *   suspects.c    counts their symptoms, asks for fresh seeds, and decides
  */
 #ifndef CHECKER_CAMPAIGN_GUARD_JARS_H
 #define CHECKER_CAMPAIGN_GUARD_JARS_H
 
+#include "checker/campaign/guard/aim.h"
 #include "checker/campaign/guard/guard.h"
 
-/* A kind of failure.  The strings are interned. */
-struct jar_failure {
+#define BOTH_SIDES (1U << BASE | 1U << CHANGED)
+
+enum symptom_class {
+    SYMPTOM_FAILURE,
+    SYMPTOM_TWIN,      /* what a client sees differently from the same seed with the other jar */
+    SYMPTOM_UNCHECKED, /* a logged RuntimeException or Error */
+    SYMPTOM_ANSWER,    /* a kind of request with its error code */
+    SYMPTOM_CHECKED,   /* another logged exception */
+    SYMPTOM_CLASS_COUNT,
+};
+
+/* The strings are interned. */
+struct symptom {
+    enum symptom_class class;
     const char *signature, *unnamed; /* The second is without the name of a known bug. */
-    const char *subject;             /* is the guarantee or rule, or NULL for another expectation */
+    const char *subject;             /* is the guarantee or rule, or NULL */
     const char *headline;
     bool is_of_one_release; /* It names a bug that the other release lacks. */
 };
 
-/* One seed of a scenario. */
-struct jar_runs {
+/* Failures come first in an array of them, which may be NULL. */
+static inline bool symptoms_have_failure(const GArray *symptoms)
+{
+    return symptoms != NULL && symptoms->len > 0 && g_array_index(symptoms, struct symptom, 0).class == SYMPTOM_FAILURE;
+}
+
+/* All that decides a run, but for the jar. */
+struct trial {
+    struct guard_target *target;
+    bool is_aimed;
+    struct aim aim;
     uint64_t seed;
-    GArray *failures[SIDE_COUNT];        /* struct jar_failure, the main one first; NULL: that jar did not run */
-    GArray *reached;                     /* guint: the changed lines that ran, rising */
+    int64_t redraw_ns; /* From then on it follows the second seed; 0: it never does. */
+    uint64_t redraw_seed;
+};
+
+static inline bool trial_is_twin(const struct trial *trial)
+{
+    return trial->is_aimed && aim_is_twin(&trial->aim);
+}
+
+/* Workers are forks, so they know the targets by the same addresses. */
+struct jar_task {
+    struct campaign_task head;
+    struct trial trial;
+    unsigned sides;          /* has a bit for each jar that runs */
+    bool is_repeated;        /* The new jar has shown something with it. */
+    struct suspect *suspect; /* has asked for it, or is NULL */
+    guint lead;              /* is an index of that suspect's leads */
+};
+
+struct jar_runs {
+    GArray *symptoms[SIDE_COUNT];        /* struct symptom, the main one first; NULL: that jar did not run */
+    GArray *uses;                        /* struct line_use of the new jar, rising */
     command_answer *answers[SIDE_COUNT]; /* own the texts below; NULL: that jar did not run */
     GPtrArray *unfit_hooks;
     const char *errors[SIDE_COUNT]; /* says why that jar has no result, or is NULL */
     bool is_refused;                /* The scenario does not suit one of them. */
     bool is_too_long;
+    int64_t parting_ns; /* Until then both jars were in step. */
     double cpu_seconds;
 };
 
-struct failure_count {
-    struct jar_failure failure;
+struct symptom_count {
+    struct symptom symptom;
     unsigned hits[SIDE_COUNT];
-    bool has_shown[SIDE_COUNT]; /* It also counts the runs that were made because the other jar had failed. */
-    unsigned suspicions[SIDE_COUNT];
-    uint64_t seeds[SIDE_COUNT]; /* are the last ones that showed it */
-    GArray *reached;            /* guint: the changed lines that ran whenever the new jar showed it; or NULL */
+    unsigned repeats, dismissals; /* count the seeds with which both jars showed it, and its dismissed suspects */
 };
 
-struct failure_counts {
+struct symptom_counts {
     unsigned runs[SIDE_COUNT];
-    GPtrArray *kinds; /* holds struct failure_count, in the order in which they came */
+    GPtrArray *kinds; /* holds struct symptom_count, in the order in which they came */
 };
 
-enum suspect_state {
-    SUSPECT_WAITS,
-    SUSPECT_IS_TRIED,
-    SUSPECT_CONFIRMED,
-    SUSPECT_UNDECIDED,
-    SUSPECT_DISMISSED,
-};
+enum suspect_state { SUSPECT_OPEN, SUSPECT_CONFIRMED, SUSPECT_DISMISSED };
+
+enum jar_difference { JARS_BROKE, JARS_CHANGED, JARS_LOGGED, JARS_MENDED, JARS_UNDECIDED, JARS_NO_NEWS };
 
 struct suspect {
     enum suspect_state state;
-    guint side; /* whose failure it is */
-    struct jar_failure failure;
-    struct guard_failure *run;    /* in which it showed, and its shrunk scenario */
-    struct guard_target shrunk;   /* has a path if chaos drew that run, and it was shrunk */
-    struct failure_counts counts; /* of the fresh seeds */
-    double cpu_seconds;
+    guint side; /* whose symptom it is */
+    struct symptom symptom;
+    struct trial first;           /* in which it showed */
+    GArray *leads;                /* are the trials that fresh seeds start from (suspects.c) */
+    GArray *owed;                 /* struct jar_task: the fresh seeds that the other jar has not begun */
+    GArray *reached;              /* struct line_use: the changed lines that ran whenever it showed */
+    struct symptom_counts counts; /* of the fresh seeds; its own symptom is the first */
+    unsigned sightings, asked, cost;
+    bool awaits_other; /* The other jar is catching up. */
 
-    /* These are set once it has been tried. */
-    const struct failure_counts *evidence; /* is `counts`, or those of chaos */
-    GPtrArray *confirmed;                  /* holds the struct failure_count of the evidence that differ clearly */
+    /* These are set at the end, if it is news. */
+    struct guard_failure *run;
+    struct guard_target written; /* has the file of an aimed trial */
 };
 
 struct guard_jars {
@@ -75,9 +117,12 @@ struct guard_jars {
     int64_t releases[SIDE_COUNT];
     char *pairs[SIDE_COUNT][2]; /* are lists for --set */
     struct run_options options[SIDE_COUNT];
-    GArray *lines;      /* holds struct changed_line; the sites of `changed` have the same order */
-    GHashTable *counts; /* maps a target to its struct failure_counts; all of chaos has the key NULL */
+    struct aiming aiming;       /* The sites of the guard's `changed` have the order of its lines. */
+    struct symptom_counts seen; /* of all runs */
     GPtrArray *suspects;
+    GArray *due; /* struct jar_task: these come before all others */
+    uint64_t next_fresh;
+    unsigned twins;
 };
 
 static inline guint other_side(guint side)
@@ -106,8 +151,8 @@ void guard_jars_free(struct guard_jars *jars);
 /* This is changed_code_sum(), with one place for each method. */
 struct changed_sum guard_jars_sum(const struct guard *guard);
 
-/* Returns a text for each changed method that ran on the suspect's way, the rarest first. */
-GPtrArray *suspect_methods(const struct guard *guard, const struct suspect *suspect);
+/* Returns a text for each method with changed lines among these struct line_use, the rarest first. */
+GPtrArray *jars_methods(const struct guard_jars *jars, const GArray *uses);
 
 /* ---- jar_search.c ---- */
 
@@ -116,44 +161,38 @@ void guard_search_jars(struct guard *guard, int64_t reserve_us);
 
 /* ---- jar_runs.c ---- */
 
-/* In a worker.  Unless `wants_both`, the base runs only if the new jar shows what may be a suspect. */
-void jar_runs_make(const struct guard_jars *jars, const struct guard_target *target, uint64_t seed, bool wants_both,
-                   GString *answer);
-struct jar_runs jar_runs_read(const struct guard_jars *jars, const struct guard_target *target, uint64_t seed,
-                              const GString *answer);
+/* In a worker. */
+void jar_runs_make(const struct guard_jars *jars, const struct jar_task *task, GString *answer);
+struct jar_runs jar_runs_read(const struct guard_jars *jars, const struct jar_task *task, const GString *answer);
 void jar_runs_clear(struct jar_runs *runs);
 
 /* ---- suspects.c ---- */
 
-/* Whether the signature names a bug that both releases have. */
-bool jars_share_bug(const struct guard_jars *jars, const char *signature);
+struct symptom symptom_of(const struct guard_jars *jars, enum symptom_class class, const char *signature,
+                          const char *headline);
 
-struct jar_failure jar_failure_of(const struct guard_jars *jars, const char *signature, const char *subject,
-                                  const char *headline);
+/* Counts the runs of any task.  That may add suspects and due tasks, or decide about a suspect. */
+void suspects_take(struct guard_jars *jars, const struct jar_task *task, const struct jar_runs *runs);
 
-/* Counts a seed of the search, and adds its suspects.  `wanted_both` is as for jar_runs_make(). */
-void suspects_look(struct guard_jars *jars, const struct guard_target *target, const struct jar_runs *runs,
-                   bool wanted_both);
+/* Asks for the trial with both jars. */
+void suspects_repeat(struct guard_jars *jars, const struct trial *trial);
 
-/* Counts a fresh seed of a suspect that is being tried.  Its state changes once that is decided, or after so long. */
-void suspect_count(struct guard_jars *jars, struct suspect *suspect, const struct jar_runs *runs, double seconds_most);
+/* Fills a due task, or one with a fresh seed, unless no suspect deserves one.  The number of seeds that a suspect gets
+ * grows with `patience`, which begins at 1. */
+bool suspects_next(struct guard_jars *jars, double patience, bool wants_only_urgent, struct jar_task *task);
 
-/* Whether another suspect has settled this one meanwhile. */
-bool suspect_is_settled(const struct guard_jars *jars, const struct suspect *suspect);
+/* Whether the new jar is likely to be blamed for it. */
+bool suspect_is_urgent(const struct guard_jars *jars, const struct suspect *suspect);
 
-/* Whether the user has to hear of it.  A bug that both releases have shows by chance on either side. */
-bool suspect_is_news(const struct guard_jars *jars, const struct suspect *suspect);
+/* Whether the fresh seeds of the suspect show that its jar has this symptom too. */
+bool suspect_confirms(const struct suspect *suspect, const struct symptom_count *count);
 
-/* Returns the first confirmed kind, or else the one that was suspected. */
-const struct failure_count *suspect_main_count(const struct suspect *suspect);
+/* What the user has to hear of it.  A bug that both releases have shows by chance on either side. */
+enum jar_difference suspect_difference(const struct guard_jars *jars, const struct suspect *suspect);
 
-/* Returns the first confirmed suspect of the new jar, or NULL. */
-struct suspect *suspect_to_blame(const struct guard_jars *jars);
-
-/* Names what its evidence comes from, in a new string. */
-char *suspect_scenario(const struct suspect *suspect);
+/* Returns the first suspect with that difference, or NULL.  `jars` may be NULL. */
+struct suspect *suspects_find(const struct guard_jars *jars, enum jar_difference difference);
 
 void suspect_free(gpointer suspect);
-void failure_counts_free(gpointer counts);
 
 #endif

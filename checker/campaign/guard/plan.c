@@ -1,7 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "checker/campaign/guard/guard.h"
+#include "checker/campaign/guard/jars.h"
 #include "checker/explore/monitors/monitor.h"
 #include "checker/runs/scenario_files.h"
 #include "protocol/base/hash.h"
@@ -29,6 +29,7 @@ void guard_target_free(gpointer at)
     outcome_clear(&target->explored);
     outcome_clear(&target->idle);
     g_free(target->path);
+    g_free(target->text);
     g_free(target->protocol);
     g_free(target);
 }
@@ -124,6 +125,18 @@ static enum guard_part part_of(const char *path, const struct scenario *scenario
     return scenario->has_chaos || g_str_has_prefix(name, "chaos") ? PART_CHAOS : PART_SCENARIOS;
 }
 
+/* Guard writes the scenario with its added lines into another folder, so it must name no file beside it. */
+static bool can_be_aimed(const struct guard *guard, const struct scenario *scenario)
+{
+    if (scenario->plugins.program != NULL || scenario->settings.given[SETTING_PREEMPTION]) {
+        return false;
+    }
+    g_autofree char *path = g_build_filename(guard->folder, "moved.scn", NULL);
+    g_autoptr(owned_scenario) moved =
+        scenario_parse(path, scenario->text, strlen(scenario->text), guard->seed, run_vocabulary(), NULL);
+    return moved != NULL;
+}
+
 /* A jar can be neither explored nor visited.  Its own bugs' scenarios come first, and then those of fixed bugs. */
 static void add_for_jars(struct planning *planning, const char *path, const struct scenario *scenario)
 {
@@ -140,8 +153,15 @@ static void add_for_jars(struct planning *planning, const char *path, const stru
     if ((!planning->is_library || is_in_folder(path, "compare")) && !target->removes_flaws) {
         g_ptr_array_add(guard->compared, target_new(guard, PART_COMPARE, path, scenario));
     }
+    target->text = can_be_aimed(guard, scenario) ? g_strdup(scenario->text) : NULL;
+    if (target->text == NULL && !planning->is_library) {
+        guard_gap(guard, GAP_LEFT_OUT, STATUS_AS_EXPECTED,
+                  "%s got no holds and no twins, because it names a file or sets 'preemption'", path);
+    }
     target->is_reproduction = target->is_of_library && part == PART_SCENARIOS && is_in_folder(path, "apache");
-    target->charged = target->is_reproduction ? -REPRODUCTION_SECONDS : target->removes_flaws ? -G_MINFLOAT : 0;
+    target->charged = target->is_reproduction && jars_are_upgrade(guard->jars) ? -REPRODUCTION_SECONDS
+                      : target->is_reproduction || target->removes_flaws       ? -G_MINFLOAT
+                                                                               : 0;
     keep_if_wanted(guard, target);
 }
 
@@ -298,7 +318,7 @@ bool guard_plan(struct guard *guard, char **names, GError **error)
     while (!planning.has_explorations && unplanned->len > 0) {
         keep_if_wanted(guard, g_ptr_array_steal_index(unplanned, 0));
     }
-    if (planning.is_library && guard->jars == NULL) {
+    if (planning.is_library) {
         /* A harmless change can make an exploration impossible that starts with given moves. */
         for (guint i = 0; i < guard->targets->len; i++) {
             struct guard_target *target = guard->targets->pdata[i];

@@ -1,4 +1,4 @@
-#include "checker/campaign/guard/guard.h"
+#include "checker/campaign/guard/jars.h"
 #include "sim/host/machine_share.h"
 
 /* Every run is charged this much besides its time.  Otherwise a tiny scenario would get as much time as a rich one. */
@@ -7,6 +7,7 @@
 /* The parts share the processors in these proportions. */
 static const double proportions[PART_COMPARE] = {
     [PART_CHAOS] = 46, [PART_CONFORMANCE] = 4, [PART_SCENARIOS] = 15, [PART_EXPLORATIONS] = 13, [PART_DRAWN] = 22};
+static const double with_jars[PART_COMPARE] = {[PART_CHAOS] = 7, [PART_SCENARIOS] = 7, [PART_DRAWN] = 86};
 
 /* The library's scenarios get this share until each has had a turn. */
 #define FIRST_TURNS_SHARE 40
@@ -36,8 +37,10 @@ static struct guard_target *next_target_of(const struct guard *guard, enum guard
             continue;
         }
         double weight = weight_of(guard, target);
-        bool waits = part == PART_SCENARIOS && target->is_of_library && target->runs == 0;
-        *share = MAX(next == NULL ? 0 : *share, waits ? FIRST_TURNS_SHARE : proportions[part] * weight);
+        bool is_patch = guard->jars != NULL && !jars_are_upgrade(guard->jars);
+        bool waits = part == PART_SCENARIOS && target->is_of_library && target->runs == 0 && !is_patch;
+        *share = MAX(next == NULL ? 0 : *share,
+                     waits ? FIRST_TURNS_SHARE : (guard->jars != NULL ? with_jars : proportions)[part] * weight);
         if (next == NULL || target->charged / weight < least) {
             next = target;
             least = target->charged / weight;

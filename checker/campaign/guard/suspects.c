@@ -1,361 +1,464 @@
 #include "checker/campaign/guard/jars.h"
 
-#include <string.h>
-
-#include "checker/runs/scenario_files.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
 
-/* A failure is clearly more frequent if it is so many times as frequent, and chance explains that so rarely.  Seven
- * seeds against none are enough.  The counts are looked at after each seed, so the chance has to be small. */
+/* A symptom is clearly more frequent if it is so many times as frequent, and chance explains that so rarely.  Seven
+ * seeds against none are enough.  The counts are looked at again and again, so the chance has to be small. */
 #define TIMES_AS_OFTEN 3U
 #define CHANCE_TO_CONFIRM 0.0003
-#define CHANCE_TO_SUSPECT 0.005
-#define CHANCE_TO_MENTION 0.05
+#define CHANCE_TO_MENTION 0.02
+#define HITS_TO_DISMISS 2U /* of the other jar */
+#define ORDINARY_HITS 5U   /* The base has mostly shown an answer or an exception before the new jar has so often. */
 
-#define SUSPICIONS_MOST 2U   /* of one kind, in one scenario or in chaos */
-#define HITS_TO_DISMISS 2U   /* of the other jar */
-#define SEEDS_FOR_OTHERS 20U /* Kinds that come with the suspect get so many seeds. */
+/* A suspect gets so many fresh seeds for each time that the search met it, and for each of them that showed it. */
+#define SEEDS_FOR_SIGHTING 16
+#define SEEDS_FOR_HIT 20
+#define COST_OF_LIBRARY 3U /* One of its runs takes as long as so many short ones. */
 
-/* ---- kinds of failure ---- */
+/* Runs that look alike may still differ inside a server, so one beginning must not decide alone. */
+#define HITS_OF_ONE_BEGINNING 4U
+#define SEEDS_OF_RARE_HIT 4U
+#define REDRAW_MARGIN_NS (32 * NS_PER_MS) /* is halved up to nine times */
 
-bool jars_share_bug(const struct guard_jars *jars, const char *signature)
+/* A trial that has shown the suspect.  With `redraw_ns`, its runs keep their beginning until shortly before then. */
+struct lead {
+    struct trial trial;
+    unsigned runs, hits, misses;
+};
+
+/* ---- symptoms ---- */
+
+static bool share_bug(const struct guard_jars *jars, const char *signature)
 {
     enum known_bug bug = signature_known_bug(signature);
     return bug != KNOWN_BUG_COUNT && known_bug_is_in(bug, jars->releases[BASE]) &&
            known_bug_is_in(bug, jars->releases[CHANGED]);
 }
 
-struct jar_failure jar_failure_of(const struct guard_jars *jars, const char *signature, const char *subject,
-                                  const char *headline)
+struct symptom symptom_of(const struct guard_jars *jars, enum symptom_class class, const char *signature,
+                          const char *headline)
 {
     g_autofree char *unnamed = signature_without_bug(signature);
-    return (struct jar_failure){g_intern_string(signature), g_intern_string(unnamed), g_intern_string(subject),
-                                g_intern_string(headline),
-                                signature_known_bug(signature) != KNOWN_BUG_COUNT && !jars_share_bug(jars, signature)};
+    return (struct symptom){.class = class,
+                            .signature = g_intern_string(signature),
+                            .unnamed = g_intern_string(unnamed),
+                            .headline = g_intern_string(headline),
+                            .is_of_one_release =
+                                signature_known_bug(signature) != KNOWN_BUG_COUNT && !share_bug(jars, signature)};
 }
 
 /* A bug that only one release has may lend its name to a failure that has another name, or none, in the other. */
-static bool may_be_same(const struct jar_failure *one, const struct jar_failure *other)
+static bool may_be_same(const struct symptom *one, const struct symptom *other)
 {
     return one->signature == other->signature ||
            (one->unnamed == other->unnamed && (one->is_of_one_release || other->is_of_one_release));
 }
 
-static const struct jar_failure *failure_at(const GArray *failures, guint index)
+static const struct symptom *symptom_at(const GArray *symptoms, guint index)
 {
-    return &g_array_index(failures, struct jar_failure, index);
+    return &g_array_index(symptoms, struct symptom, index);
 }
 
-static bool has_kind(const GArray *failures, guint count, const struct jar_failure *kind)
+static bool has_kind(const GArray *symptoms, guint count, const struct symptom *kind)
 {
     bool has = false;
     for (guint i = 0; i < count; i++) {
-        has |= may_be_same(failure_at(failures, i), kind);
+        has |= may_be_same(symptom_at(symptoms, i), kind);
     }
     return has;
 }
 
+/* Answers and exceptions are ordinary, so they count only if the other jar never has them. */
+static bool is_ordinary(const struct symptom *symptom)
+{
+    return symptom->class > SYMPTOM_TWIN;
+}
+
 /* ---- counts ---- */
 
-static void count_free(gpointer count)
-{
-    g_clear_pointer(&((struct failure_count *)count)->reached, g_array_unref);
-    g_free(count);
-}
-
-void failure_counts_free(gpointer counts)
-{
-    g_ptr_array_unref(((struct failure_counts *)counts)->kinds);
-    g_free(counts);
-}
-
-static struct failure_counts *counts_of(const struct guard_jars *jars, const struct guard_target *target)
-{
-    gpointer key = target->part == PART_CHAOS ? NULL : (gpointer)(uintptr_t)target;
-    struct failure_counts *counts = g_hash_table_lookup(jars->counts, key);
-    if (counts == NULL) {
-        counts = g_new(struct failure_counts, 1);
-        *counts = (struct failure_counts){.kinds = g_ptr_array_new_with_free_func(count_free)};
-        g_hash_table_insert(jars->counts, key, counts);
-    }
-    return counts;
-}
-
-static struct failure_count *count_of(const struct failure_counts *counts, const struct jar_failure *failure)
+static struct symptom_count *count_of(const struct symptom_counts *counts, const struct symptom *symptom)
 {
     for (guint i = 0; i < counts->kinds->len; i++) {
-        if (((const struct failure_count *)counts->kinds->pdata[i])->failure.signature == failure->signature) {
+        if (((const struct symptom_count *)counts->kinds->pdata[i])->symptom.signature == symptom->signature) {
             return counts->kinds->pdata[i];
         }
     }
     g_ptr_array_add(counts->kinds,
-                    g_memdup2(&(struct failure_count){.failure = *failure}, sizeof(struct failure_count)));
+                    g_memdup2(&(struct symptom_count){.symptom = *symptom}, sizeof(struct symptom_count)));
     return counts->kinds->pdata[counts->kinds->len - 1];
 }
 
-static void keep_common(GArray *reached, const GArray *also)
-{
-    guint kept = 0;
-    for (guint i = 0, k = 0; i < reached->len; i++) {
-        guint line = g_array_index(reached, guint, i);
-        while (k < also->len && g_array_index(also, guint, k) < line) {
-            k++;
-        }
-        g_array_index(reached, guint, kept) = line;
-        kept += k < also->len && g_array_index(also, guint, k) == line;
-    }
-    g_array_set_size(reached, kept);
-}
-
-/* A run of the base that was made because the new jar had failed would bias its share. */
-static void count_runs(struct failure_counts *counts, const struct jar_runs *runs, bool wanted_both)
+static void count_runs(struct symptom_counts *counts, const struct jar_runs *runs)
 {
     for (guint side = 0; side < SIDE_COUNT; side++) {
-        const GArray *failures = runs->failures[side];
-        bool is_fair = failures != NULL && (side == CHANGED || wanted_both);
-        counts->runs[side] += is_fair;
-        for (guint i = 0; failures != NULL && i < failures->len; i++) {
-            struct failure_count *count = count_of(counts, failure_at(failures, i));
-            count->hits[side] += is_fair && !has_kind(failures, i, &count->failure);
-            count->has_shown[side] = true;
-            count->seeds[side] = runs->seed;
-            if (side == CHANGED) {
-                count->reached = count->reached != NULL ? count->reached : g_array_copy(runs->reached);
-                keep_common(count->reached, runs->reached);
-            }
+        const GArray *symptoms = runs->symptoms[side];
+        counts->runs[side] += symptoms != NULL;
+        for (guint i = 0; symptoms != NULL && i < symptoms->len; i++) {
+            count_of(counts, symptom_at(symptoms, i))->hits[side] += !has_kind(symptoms, i, symptom_at(symptoms, i));
         }
     }
 }
 
 /* How often the other jar has shown what may be the same. */
-static unsigned hits_of_other(const struct failure_counts *counts, const struct failure_count *count, guint side)
+static unsigned hits_of_other(const struct symptom_counts *counts, const struct symptom *symptom, guint side)
 {
     unsigned hits = 0;
     for (guint i = 0; i < counts->kinds->len; i++) {
-        const struct failure_count *other = counts->kinds->pdata[i];
-        hits += may_be_same(&count->failure, &other->failure) ? other->hits[other_side(side)] : 0;
+        const struct symptom_count *other = counts->kinds->pdata[i];
+        hits += may_be_same(symptom, &other->symptom) ? other->hits[other_side(side)] : 0;
     }
     return MIN(hits, counts->runs[other_side(side)]);
 }
 
-static bool is_more_often(const struct failure_counts *counts, const struct failure_count *count, guint side)
+/* The seeds that the other jar still owes count as if it had passed them. */
+static bool is_clearly_more(const struct suspect *suspect, const struct symptom_count *count, double chance)
 {
-    return count->hits[side] > 0 &&
-           (uint64_t)count->hits[side] * counts->runs[other_side(side)] >=
-               (uint64_t)TIMES_AS_OFTEN * hits_of_other(counts, count, side) * counts->runs[side];
+    unsigned runs = suspect->counts.runs[suspect->side], hits = count->hits[suspect->side];
+    unsigned others = hits_of_other(&suspect->counts, &count->symptom, suspect->side);
+    return hits > 0 && hits >= TIMES_AS_OFTEN * others && share_chance(hits, runs, others, runs) < chance;
 }
 
-static bool is_clearly_more(const struct failure_counts *counts, const struct failure_count *count, guint side,
-                            double chance)
+static const struct symptom_count *own_count(const struct suspect *suspect)
 {
-    return is_more_often(counts, count, side) &&
-           share_chance(count->hits[side], counts->runs[side], hits_of_other(counts, count, side),
-                        counts->runs[other_side(side)]) < chance;
+    return suspect->counts.kinds->pdata[0];
 }
 
-/* ---- suspects ---- */
+/* By how many hits the suspect's jar is more than clearly ahead. */
+static unsigned excess_of(const struct suspect *suspect)
+{
+    unsigned hits = own_count(suspect)->hits[suspect->side];
+    return hits - MIN(hits, TIMES_AS_OFTEN * hits_of_other(&suspect->counts, &suspect->symptom, suspect->side));
+}
+
+/* ---- what is known of a suspect ---- */
 
 void suspect_free(gpointer at)
 {
     struct suspect *suspect = at;
     guard_failure_free(suspect->run);
-    g_free(suspect->shrunk.path);
+    g_free(suspect->written.path);
+    g_array_unref(suspect->leads);
+    g_array_unref(suspect->owed);
+    g_array_unref(suspect->reached);
     g_ptr_array_unref(suspect->counts.kinds);
-    g_ptr_array_unref(suspect->confirmed);
     g_free(suspect);
 }
 
-/* Shrinking takes long, so chaos does not follow a known bug again for another of its effects. */
-static bool is_confirmed(const struct guard_jars *jars, guint side, const struct jar_failure *failure, bool is_chaos)
+bool suspect_confirms(const struct suspect *suspect, const struct symptom_count *count)
 {
-    enum known_bug bug = is_chaos ? signature_known_bug(failure->signature) : KNOWN_BUG_COUNT;
+    return suspect->state == SUSPECT_CONFIRMED && count->symptom.class == suspect->symptom.class &&
+           is_clearly_more(suspect, count, CHANCE_TO_CONFIRM);
+}
+
+/* A known bug is not followed again for another of its effects. */
+static bool is_confirmed(const struct guard_jars *jars, guint side, const struct symptom *symptom)
+{
     for (guint i = 0; i < jars->suspects->len; i++) {
         const struct suspect *suspect = jars->suspects->pdata[i];
-        for (guint k = 0; suspect->side == side && k < suspect->confirmed->len; k++) {
-            const struct jar_failure *known = &((const struct failure_count *)suspect->confirmed->pdata[k])->failure;
-            if (known->signature == failure->signature ||
-                (bug != KNOWN_BUG_COUNT && signature_known_bug(known->signature) == bug)) {
-                return true;
-            }
+        if (suspect->state != SUSPECT_CONFIRMED || suspect->side != side) {
+            continue;
+        }
+        enum known_bug bug = signature_known_bug(symptom->signature);
+        if (suspect_confirms(suspect, count_of(&suspect->counts, symptom)) ||
+            (bug != KNOWN_BUG_COUNT && bug == signature_known_bug(suspect->symptom.signature))) {
+            return true;
         }
     }
     return false;
 }
 
-bool suspect_is_settled(const struct guard_jars *jars, const struct suspect *suspect)
+/* How much the symptom says about the change, from 0 to 1. */
+static double weight_of(const struct guard_jars *jars, guint side, const struct symptom *symptom)
 {
-    return is_confirmed(jars, suspect->side, &suspect->failure, suspect->run->target->part == PART_CHAOS);
-}
-
-bool suspect_is_news(const struct guard_jars *jars, const struct suspect *suspect)
-{
-    if (suspect->state == SUSPECT_CONFIRMED || suspect->state == SUSPECT_DISMISSED) {
-        return suspect->state == SUSPECT_CONFIRMED;
+    static const double weights[SYMPTOM_CLASS_COUNT][SIDE_COUNT] = {[SYMPTOM_FAILURE] = {[BASE] = 0.4, [CHANGED] = 1},
+                                                                    [SYMPTOM_TWIN] = {[CHANGED] = 0.5},
+                                                                    [SYMPTOM_UNCHECKED] = {[CHANGED] = 0.5},
+                                                                    [SYMPTOM_ANSWER] = {[CHANGED] = 0.2},
+                                                                    [SYMPTOM_CHECKED] = {[CHANGED] = 0.1}};
+    bool is_shared = hits_of_other(&jars->seen, symptom, side) > 0;
+    if ((is_shared && is_ordinary(symptom)) || is_confirmed(jars, side, symptom)) {
+        return 0;
     }
-    const struct failure_counts *found = counts_of(jars, suspect->run->target);
-    const struct failure_count *count = count_of(found, &suspect->failure);
-    bool is_alone = !count->has_shown[other_side(suspect->side)] && !jars_share_bug(jars, suspect->failure.signature);
-    return !suspect_is_settled(jars, suspect) &&
-           (is_alone || is_clearly_more(found, count, suspect->side, CHANCE_TO_SUSPECT) ||
-            is_clearly_more(&suspect->counts, suspect->counts.kinds->pdata[0], suspect->side, CHANCE_TO_MENTION));
+    return weights[symptom->class][side] * (is_shared ? 0.4 : 1) * (share_bug(jars, symptom->signature) ? 0.4 : 1) /
+           (1 + count_of(&jars->seen, symptom)->dismissals);
 }
 
-const struct failure_count *suspect_main_count(const struct suspect *suspect)
+bool suspect_is_urgent(const struct guard_jars *jars, const struct suspect *suspect)
 {
-    return (suspect->confirmed->len > 0 ? suspect->confirmed : suspect->counts.kinds)->pdata[0];
+    bool is_first_of_class = suspect->symptom.class == SYMPTOM_FAILURE || suspects_find(jars, JARS_CHANGED) == NULL;
+    return suspect->side == CHANGED && is_first_of_class &&
+           (weight_of(jars, CHANGED, &suspect->symptom) >= 0.5 || excess_of(suspect) > 2);
 }
 
-struct suspect *suspect_to_blame(const struct guard_jars *jars)
+enum jar_difference suspect_difference(const struct guard_jars *jars, const struct suspect *suspect)
 {
-    for (guint i = 0; i < jars->suspects->len; i++) {
+    const struct symptom *symptom = &suspect->symptom;
+    bool is_alone = hits_of_other(&jars->seen, symptom, suspect->side) == 0 && !share_bug(jars, symptom->signature);
+    if (suspect->state == SUSPECT_CONFIRMED) {
+        return suspect->side == BASE               ? JARS_MENDED
+               : symptom->class == SYMPTOM_FAILURE ? JARS_BROKE
+               : symptom->class == SYMPTOM_CHECKED ? JARS_LOGGED
+                                                   : JARS_CHANGED;
+    }
+    if (suspect->state == SUSPECT_DISMISSED || suspect->side == BASE || weight_of(jars, CHANGED, symptom) == 0) {
+        return JARS_NO_NEWS;
+    }
+    if (symptom->class == SYMPTOM_UNCHECKED) {
+        return JARS_LOGGED;
+    }
+    bool is_likely = symptom->class <= SYMPTOM_TWIN && is_clearly_more(suspect, own_count(suspect), CHANCE_TO_MENTION);
+    bool has_recurred = symptom->class == SYMPTOM_TWIN && suspect->sightings + excess_of(suspect) > 2;
+    return is_likely || (is_alone && (symptom->class == SYMPTOM_FAILURE || has_recurred)) ? JARS_UNDECIDED
+                                                                                          : JARS_NO_NEWS;
+}
+
+struct suspect *suspects_find(const struct guard_jars *jars, enum jar_difference difference)
+{
+    bool may_be_open = difference == JARS_UNDECIDED || difference == JARS_LOGGED;
+    for (guint i = 0; jars != NULL && i < jars->suspects->len; i++) {
         struct suspect *suspect = jars->suspects->pdata[i];
-        if (suspect->side == CHANGED && suspect->state == SUSPECT_CONFIRMED) {
+        if ((may_be_open || suspect->state == SUSPECT_CONFIRMED) && suspect_difference(jars, suspect) == difference) {
             return suspect;
         }
     }
     return NULL;
 }
 
-char *suspect_scenario(const struct suspect *suspect)
-{
-    const char *path = suspect->shrunk.path != NULL ? suspect->shrunk.path : suspect->run->target->path;
-    return suspect->evidence != &suspect->counts ? g_strdup("all of chaos") : scenario_to_type(path);
-}
+/* ---- sightings ---- */
 
-static struct guard_failure *run_new(const char *jar, const struct guard_target *target, uint64_t seed,
-                                     const struct jar_failure *failure)
+static struct suspect *open_suspect(struct guard_jars *jars, guint side, const struct symptom *symptom,
+                                    const struct trial *trial, GArray *uses)
 {
-    struct guard_failure *run = g_new(struct guard_failure, 1);
-    *run = (struct guard_failure){.target = target,
-                                  .seed = seed,
-                                  .jar = jar,
-                                  .harm = failure->subject != NULL ? HARM_VIOLATION : HARM_EXPECTATION,
-                                  .guarantee = g_strdup(failure->subject),
-                                  .summary = g_strdup(failure->headline)};
-    return run;
-}
-
-static void add_suspect(struct guard_jars *jars, guint side, const struct guard_target *target, uint64_t seed,
-                        const struct jar_failure *failure)
-{
-    struct suspect *suspect = g_new(struct suspect, 1);
-    *suspect = (struct suspect){.side = side,
-                                .failure = *failure,
-                                .run = run_new(jars->paths[side], target, seed, failure),
-                                .counts.kinds = g_ptr_array_new_with_free_func(count_free),
-                                .evidence = &suspect->counts,
-                                .confirmed = g_ptr_array_new()};
-    count_of(&suspect->counts, failure);
-    g_ptr_array_add(jars->suspects, suspect);
-}
-
-/* A run adds one suspect at most, because its other failures are counted with the fresh seeds too. */
-static void look_at_side(struct guard_jars *jars, guint side, const struct guard_target *target,
-                         const struct jar_runs *runs)
-{
-    const struct failure_counts *counts = counts_of(jars, target);
-    const GArray *own = runs->failures[side], *other = runs->failures[other_side(side)];
-    bool is_chaos = target->part == PART_CHAOS, has_suspect = false;
-    for (guint i = 0; own != NULL && other != NULL && i < own->len; i++) {
-        const struct jar_failure *failure = failure_at(own, i);
-        struct failure_count *count = count_of(counts, failure);
-        bool is_usual = count->has_shown[other_side(side)] || (is_chaos && jars_share_bug(jars, failure->signature));
-        if (has_kind(other, other->len, failure) || is_confirmed(jars, side, failure, is_chaos) ||
-            (is_usual && !is_clearly_more(counts, count, side, CHANCE_TO_SUSPECT))) {
-            continue;
-        }
-        if (!has_suspect && count->suspicions[side]++ < SUSPICIONS_MOST) {
-            add_suspect(jars, side, target, runs->seed, failure);
-            has_suspect = true;
-        }
-    }
-}
-
-/* A shrunk scenario has its faults at fixed times, so it may hardly fail with other seeds.  Or it forces what the
- * change has only made more frequent.  Chaos then decides. */
-static void decide_by_chaos(const struct guard_jars *jars, struct suspect *suspect)
-{
-    const struct failure_counts *counts = counts_of(jars, suspect->run->target);
-    struct failure_count *count = count_of(counts, &suspect->failure);
-    if (is_clearly_more(counts, count, suspect->side, CHANCE_TO_CONFIRM) && !suspect_is_settled(jars, suspect)) {
-        suspect->state = SUSPECT_CONFIRMED;
-        suspect->evidence = counts;
-        g_ptr_array_add(suspect->confirmed, count);
-    }
-}
-
-void suspects_look(struct guard_jars *jars, const struct guard_target *target, const struct jar_runs *runs,
-                   bool wanted_both)
-{
-    count_runs(counts_of(jars, target), runs, wanted_both);
     for (guint i = 0; i < jars->suspects->len; i++) {
         struct suspect *suspect = jars->suspects->pdata[i];
-        if ((suspect->state == SUSPECT_UNDECIDED || suspect->state == SUSPECT_DISMISSED) &&
-            suspect->run->target->part == PART_CHAOS) {
-            decide_by_chaos(jars, suspect);
+        if (suspect->state == SUSPECT_OPEN && suspect->side == side &&
+            suspect->symptom.signature == symptom->signature) {
+            return suspect;
         }
     }
-    look_at_side(jars, CHANGED, target, runs);
-    look_at_side(jars, BASE, target, runs);
+    struct suspect *suspect = g_new(struct suspect, 1);
+    *suspect = (struct suspect){.side = side,
+                                .symptom = *symptom,
+                                .first = *trial,
+                                .leads = g_array_new(FALSE, FALSE, sizeof(struct lead)),
+                                .owed = g_array_new(FALSE, FALSE, sizeof(struct jar_task)),
+                                .reached = g_array_set_size(g_array_copy(uses), side == CHANGED ? uses->len : 0),
+                                .counts.kinds = g_ptr_array_new_with_free_func(g_free)};
+    count_of(&suspect->counts, symptom);
+    g_ptr_array_add(jars->suspects, suspect);
+    return suspect;
+}
+
+static void add_lead(struct suspect *suspect, struct trial trial, int64_t redraw_ns)
+{
+    trial.redraw_ns = redraw_ns;
+    g_array_append_vals(suspect->leads, &(struct lead){.trial = trial}, 1);
+}
+
+/* Only what both jars did alike may be kept.  Otherwise one jar would keep its bad luck with a bug that both have. */
+static void add_sighting(struct suspect *suspect, const struct trial *trial, int64_t parting_ns)
+{
+    bool is_in_step = trial->is_aimed && trial->aim.options[AIM_PREEMPTION] == 0;
+    suspect->sightings++;
+    add_lead(suspect, *trial, trial->target->part == PART_CHAOS ? 1 : 0); /* Chaos keeps the ensemble that it drew. */
+    if (is_in_step && parting_ns > 1) {
+        add_lead(suspect, *trial, parting_ns);
+    }
+}
+
+/* Returns the weightiest symptom that the other jar has not shown in these runs, or NULL.  The others are counted
+ * with its fresh seeds. */
+static const struct symptom *main_news(const struct guard_jars *jars, guint side, const struct jar_runs *runs)
+{
+    const GArray *own = runs->symptoms[side], *other = runs->symptoms[other_side(side)];
+    const struct symptom *news = NULL;
+    double most = 0;
+    for (guint i = 0; own != NULL && i < own->len; i++) {
+        const struct symptom *symptom = symptom_at(own, i);
+        double weight = weight_of(jars, side, symptom);
+        if (other != NULL && has_kind(other, other->len, symptom)) {
+            count_of(&jars->seen, symptom)->repeats += side == CHANGED;
+        } else if (weight > most) {
+            news = symptom;
+            most = weight;
+        }
+    }
+    return news;
+}
+
+void suspects_repeat(struct guard_jars *jars, const struct trial *trial)
+{
+    g_array_append_vals(jars->due, &(struct jar_task){.trial = *trial, .sides = BOTH_SIDES, .is_repeated = true}, 1);
+}
+
+static void look_for_news(struct guard_jars *jars, const struct jar_task *task, const struct jar_runs *runs)
+{
+    for (guint side = 0; side < SIDE_COUNT; side++) {
+        const struct symptom *news = main_news(jars, side, runs);
+        /* After a bug of both jars, anything may follow.  Other drawn runs will lack that bug. */
+        if (task->trial.target->path == NULL && symptoms_have_failure(runs->symptoms[other_side(side)])) {
+            continue;
+        }
+        if (news != NULL && task->sides == BOTH_SIDES) {
+            add_sighting(open_suspect(jars, side, news, &task->trial, runs->uses), &task->trial, runs->parting_ns);
+        } else if (news != NULL && side == CHANGED) {
+            /* What has often proved to be of both jars is seldom worth two more runs. */
+            const struct symptom_count *count = count_of(&jars->seen, news);
+            bool is_due = news->class < SYMPTOM_ANSWER || count->hits[CHANGED] % ORDINARY_HITS == 0;
+            if (is_due && random_chance(&jars->aiming.random, 4, 4 + count->repeats + 2 * count->dismissals)) {
+                suspects_repeat(jars, &task->trial);
+            }
+        }
+    }
 }
 
 /* ---- fresh seeds ---- */
 
-static bool is_shared(const struct suspect *suspect, const struct failure_count *count)
+static bool keeps_beginning(const struct lead *lead)
 {
-    return hits_of_other(&suspect->counts, count, suspect->side) >= HITS_TO_DISMISS &&
-           !is_more_often(&suspect->counts, count, suspect->side);
+    return lead->trial.redraw_ns > 1;
 }
 
-static bool needs_more_seeds(const struct suspect *suspect, double seconds_most)
+/* Both jars run each fresh seed, so a choice by the earlier results favours neither. */
+static guint best_lead(const struct suspect *suspect, struct random *random)
 {
-    const struct failure_counts *counts = &suspect->counts;
-    guint side = suspect->side;
-    bool needs = false;
-    for (guint i = 0; i < counts->kinds->len; i++) {
-        const struct failure_count *count = counts->kinds->pdata[i];
-        bool is_open = !is_shared(suspect, count) && !is_clearly_more(counts, count, side, CHANCE_TO_CONFIRM);
-        /* About twelve hits are needed, so a suspect that has none after a third of its time will not get them. */
-        needs |= is_open && (i == 0 ? count->hits[side] > 0 || suspect->cpu_seconds < seconds_most / 3
-                                    : counts->runs[side] < SEEDS_FOR_OTHERS && is_more_often(counts, count, side) &&
-                                          2 * count->hits[side] >= counts->runs[side]);
-    }
-    return needs && suspect->cpu_seconds < seconds_most;
-}
-
-/* The run in which the suspect showed may lack the kind that was confirmed. */
-static void take_other_run(struct suspect *suspect, const struct failure_count *count)
-{
-    struct guard_failure *run = suspect->run;
-    suspect->run = run_new(run->jar, suspect->shrunk.path != NULL ? &suspect->shrunk : run->target,
-                           count->seeds[suspect->side], &count->failure);
-    guard_failure_free(run);
-}
-
-void suspect_count(struct guard_jars *jars, struct suspect *suspect, const struct jar_runs *runs, double seconds_most)
-{
-    ensure(suspect->state == SUSPECT_IS_TRIED && suspect->confirmed->len == 0);
-    struct failure_counts *counts = &suspect->counts;
-    count_runs(counts, runs, true);
-    suspect->cpu_seconds += runs->cpu_seconds;
-    if (needs_more_seeds(suspect, seconds_most)) {
-        return;
-    }
-    guint other = other_side(suspect->side);
-    for (guint i = 0; i < counts->kinds->len; i++) {
-        struct failure_count *count = counts->kinds->pdata[i];
-        count_of(counts_of(jars, suspect->run->target), &count->failure)->has_shown[other] |= is_shared(suspect, count);
-        if (is_clearly_more(counts, count, suspect->side, CHANCE_TO_CONFIRM)) {
-            g_ptr_array_add(suspect->confirmed, count);
+    guint best = 0;
+    double most = 0;
+    for (guint i = 0; i < suspect->leads->len; i++) {
+        const struct lead *lead = &g_array_index(suspect->leads, struct lead, i);
+        double share = (lead->hits + 1.0) / (lead->runs + 2) * (double)random_between(random, 60, 100);
+        if (share > most && !(keeps_beginning(lead) && lead->runs - lead->misses >= HITS_OF_ONE_BEGINNING)) {
+            best = i;
+            most = share;
         }
     }
-    const struct failure_count *first = counts->kinds->pdata[0];
-    if (suspect->confirmed->len > 0 && suspect->confirmed->pdata[0] != first) {
-        take_other_run(suspect, suspect->confirmed->pdata[0]);
+    return best;
+}
+
+static void ask_fresh_seed(struct guard_jars *jars, struct suspect *suspect, struct jar_task *task)
+{
+    struct random *random = &jars->aiming.random;
+    guint index = best_lead(suspect, random);
+    struct lead *lead = &g_array_index(suspect->leads, struct lead, index);
+    *task = (struct jar_task){.trial = lead->trial, .suspect = suspect, .lead = index};
+    task->sides = suspect->symptom.class == SYMPTOM_TWIN ? BOTH_SIDES : 1U << suspect->side;
+    struct trial *trial = &task->trial;
+    *(trial->redraw_ns > 0 ? &trial->redraw_seed : &trial->seed) = jars->next_fresh++;
+    if (keeps_beginning(lead)) {
+        int64_t margin_ns = (int64_t)(REDRAW_MARGIN_NS >> random_below(random, 10));
+        trial->redraw_ns = MAX(trial->redraw_ns - margin_ns, 1);
     }
-    suspect->state = suspect->confirmed->len > 0 ? SUSPECT_CONFIRMED
-                     : hits_of_other(counts, first, suspect->side) > 0 && !is_more_often(counts, first, suspect->side)
-                         ? SUSPECT_DISMISSED
-                         : SUSPECT_UNDECIDED;
+    if (trial->redraw_ns == 0 && trial->is_aimed && lead->misses > 2 * lead->hits + 1 && random_chance(random, 1, 2)) {
+        aiming_vary(&jars->aiming, &trial->aim);
+        task->lead = G_MAXUINT;
+    } else {
+        lead->runs++;
+    }
+    suspect->asked++;
+    suspect->cost += trial->target->is_of_library ? COST_OF_LIBRARY : 1;
+}
+
+bool suspects_next(struct guard_jars *jars, double patience, bool wants_only_urgent, struct jar_task *task)
+{
+    if (jars->due->len > 0) {
+        *task = g_array_index(jars->due, struct jar_task, 0);
+        g_array_remove_index(jars->due, 0);
+        return true;
+    }
+    struct suspect *next = NULL;
+    double most = 0;
+    for (guint i = 0; i < jars->suspects->len; i++) {
+        struct suspect *suspect = jars->suspects->pdata[i];
+        bool is_ready = suspect->state == SUSPECT_OPEN && !suspect->awaits_other;
+        double weight = is_ready ? weight_of(jars, suspect->side, &suspect->symptom) : 0;
+        double seeds =
+            weight * SEEDS_FOR_SIGHTING * suspect->sightings + MAX(weight, 0.4) * SEEDS_FOR_HIT * excess_of(suspect);
+        double left = patience * seeds - suspect->cost;
+        if (weight > 0 && left > most && (!wants_only_urgent || suspect_is_urgent(jars, suspect))) {
+            next = suspect;
+            most = left;
+        }
+    }
+    if (next != NULL) {
+        ask_fresh_seed(jars, next, task);
+    }
+    return next != NULL;
+}
+
+static void keep_common(GArray *reached, const GArray *also)
+{
+    guint kept = 0;
+    for (guint i = 0, k = 0; i < reached->len; i++) {
+        struct line_use use = g_array_index(reached, struct line_use, i);
+        while (k < also->len && g_array_index(also, struct line_use, k).line < use.line) {
+            k++;
+        }
+        g_array_index(reached, struct line_use, kept) = use;
+        kept += k < also->len && g_array_index(also, struct line_use, k).line == use.line;
+    }
+    g_array_set_size(reached, kept);
+}
+
+/* Most suspects never show again, so the other jar runs their seeds only when that can decide something. */
+static void take_own_run(struct suspect *suspect, const struct jar_task *task, const GArray *uses, bool is_hit)
+{
+    if (task->lead != G_MAXUINT) {
+        g_array_index(suspect->leads, struct lead, task->lead).hits += is_hit;
+        g_array_index(suspect->leads, struct lead, task->lead).misses += !is_hit;
+    } else if (is_hit) {
+        add_lead(suspect, task->trial, 0);
+    }
+    if (task->sides != BOTH_SIDES) {
+        struct jar_task owed = *task;
+        owed.sides ^= BOTH_SIDES;
+        g_array_append_val(suspect->owed, owed);
+    }
+    if (is_hit) {
+        keep_common(suspect->reached, uses);
+        suspect->awaits_other |= own_count(suspect)->hits[suspect->side] % TIMES_AS_OFTEN == 0 ||
+                                 is_clearly_more(suspect, own_count(suspect), CHANCE_TO_CONFIRM);
+    }
+}
+
+static void decide(struct guard_jars *jars, struct suspect *suspect)
+{
+    const struct symptom_counts *counts = &suspect->counts;
+    ensure(counts->runs[BASE] == counts->runs[CHANGED] && suspect->owed->len == 0);
+    unsigned others = hits_of_other(counts, &suspect->symptom, suspect->side);
+    suspect->awaits_other = false;
+    if (is_clearly_more(suspect, own_count(suspect), CHANCE_TO_CONFIRM)) {
+        suspect->state = weight_of(jars, suspect->side, &suspect->symptom) > 0 ? SUSPECT_CONFIRMED : SUSPECT_DISMISSED;
+    } else if (others >= HITS_TO_DISMISS && own_count(suspect)->hits[suspect->side] < TIMES_AS_OFTEN * others) {
+        suspect->state = SUSPECT_DISMISSED;
+        count_of(&jars->seen, &suspect->symptom)->dismissals++;
+    }
+}
+
+void suspects_take(struct guard_jars *jars, const struct jar_task *task, const struct jar_runs *runs)
+{
+    struct suspect *suspect = task->suspect;
+    const GArray *own = suspect != NULL ? runs->symptoms[suspect->side] : NULL;
+    bool is_hit = own != NULL && has_kind(own, own->len, &suspect->symptom);
+    count_runs(&jars->seen, runs);
+    /* A rare hit gives another beginning to keep.  No command repeats a run whose end was drawn again. */
+    bool is_common = is_hit && suspect->asked < SEEDS_OF_RARE_HIT * (own_count(suspect)->hits[suspect->side] + 1);
+    if (task->trial.redraw_ns == 0 && !is_common) {
+        look_for_news(jars, task, runs);
+    }
+    if (suspect == NULL) {
+        return;
+    }
+    ensure(suspect->state == SUSPECT_OPEN);
+    count_runs(&suspect->counts, runs);
+    if (own != NULL) {
+        take_own_run(suspect, task, runs->uses, is_hit);
+    }
+    if (suspect->awaits_other) {
+        g_array_append_vals(jars->due, suspect->owed->data, suspect->owed->len);
+        g_array_set_size(suspect->owed, 0);
+    }
+    if (suspect->counts.runs[other_side(suspect->side)] == suspect->asked) {
+        decide(jars, suspect);
+    }
 }

@@ -1,6 +1,7 @@
 #include "sim/cmd/guard/changes.h"
 
 #include "checker/campaign/guard/jars.h"
+#include "checker/runs/scenario_files.h"
 #include "checker/shrink/signature.h"
 #include "sim/text/json.h"
 #include "sim/text/markdown.h"
@@ -48,93 +49,108 @@ static void add_rest(const struct guard *guard, guint count, GString *lines)
     }
 }
 
-static enum known_bug bug_of(const struct failure_count *count)
+static enum known_bug bug_of(const struct symptom_count *count)
 {
-    return signature_known_bug(count->failure.signature);
+    return signature_known_bug(count->symptom.signature);
 }
 
 /* The first kind has the counts, and the others of its bug are named by their guarantees. */
-static void add_kinds(const struct suspect *suspect, const struct failure_count *first, GString *lines)
+static void add_kinds(const struct suspect *suspect, const struct symptom_count *first, GString *lines)
 {
-    const struct failure_counts *counts = suspect->evidence;
-    g_string_append_printf(lines, "  %s\n", first->failure.signature);
+    const struct symptom_counts *counts = &suspect->counts;
+    g_string_append_printf(lines, "  %s\n", first->symptom.signature);
     g_autoptr(GPtrArray) subjects = g_ptr_array_new();
-    for (guint i = 0; i < suspect->confirmed->len; i++) {
-        const struct failure_count *count = suspect->confirmed->pdata[i];
-        const char *subject = count->failure.subject;
-        if (bug_of(count) == bug_of(first) && subject != NULL && subject != first->failure.subject &&
-            !g_ptr_array_find(subjects, subject, NULL)) {
+    for (guint i = 0; i < counts->kinds->len; i++) {
+        const struct symptom_count *count = counts->kinds->pdata[i];
+        const char *subject = count->symptom.subject;
+        if (suspect_confirms(suspect, count) && bug_of(count) == bug_of(first) && subject != NULL &&
+            subject != first->symptom.subject && !g_ptr_array_find(subjects, subject, NULL)) {
             g_string_append_printf(lines, "%s%s", subjects->len == 0 ? "      with " : ", ", subject);
             g_ptr_array_add(subjects, (gpointer)(uintptr_t)subject);
         }
     }
     g_string_append(lines, subjects->len > 0 ? "\n" : "");
+    if (first->symptom.class != SYMPTOM_FAILURE) {
+        g_string_append_printf(lines, "      %s\n", first->symptom.headline);
+    }
     if (counts->runs[CHANGED] > 0) {
-        g_autofree char *scenario = suspect_scenario(suspect);
-        g_string_append_printf(lines, "      in %s: %u of %s with the new jar, %u of %u with the base\n", scenario,
-                               first->hits[CHANGED], COUNTED(counts->runs[CHANGED], "seed"), first->hits[BASE],
-                               counts->runs[BASE]);
+        g_string_append_printf(lines, "      %u of %s with the new jar", first->hits[CHANGED],
+                               COUNTED(counts->runs[CHANGED], "fresh seed"));
+        if (counts->runs[BASE] > 0) {
+            g_string_append_printf(lines, ", %u of %u with the base", first->hits[BASE], counts->runs[BASE]);
+        }
+        g_string_append_c(lines, '\n');
     }
 }
 
 /* One scenario may show several bugs. */
 static void add_suspect(const struct suspect *suspect, GString *lines)
 {
+    const GPtrArray *kinds = suspect->counts.kinds;
     bool is_told[KNOWN_BUG_COUNT + 1] = {false};
-    is_told[bug_of(suspect_main_count(suspect))] = true;
-    add_kinds(suspect, suspect_main_count(suspect), lines);
+    is_told[bug_of(kinds->pdata[0])] = true;
+    add_kinds(suspect, kinds->pdata[0], lines);
     g_string_append_printf(lines, "      %s\n", suspect->run->command);
-    for (guint i = 0; i < suspect->confirmed->len; i++) {
-        const struct failure_count *count = suspect->confirmed->pdata[i];
-        if (!is_told[bug_of(count)]) {
-            is_told[bug_of(count)] = true;
-            add_kinds(suspect, count, lines);
+    for (guint i = 0; i < kinds->len; i++) {
+        if (!is_told[bug_of(kinds->pdata[i])] && suspect_confirms(suspect, kinds->pdata[i])) {
+            is_told[bug_of(kinds->pdata[i])] = true;
+            add_kinds(suspect, kinds->pdata[i], lines);
         }
     }
 }
 
-static void add_methods(const struct guard *guard, const struct suspect *suspect, bool is_markdown, GString *out)
+/* Returns whether these struct line_use have a changed line. */
+static bool add_methods(const struct guard *guard, const char *heading, const GArray *uses, bool is_markdown,
+                        GString *out)
 {
-    g_autoptr(GPtrArray) methods = suspect_methods(guard, suspect);
+    g_autoptr(GPtrArray) methods = jars_methods(guard->jars, uses);
     g_autoptr(GString) lines = g_string_new(NULL);
     for (guint i = 0; i < shown_of(guard, methods->len); i++) {
         g_string_append_printf(lines, "  %s\n", (const char *)methods->pdata[i]);
     }
     add_rest(guard, methods->len, lines);
-    add_list(methods->len > 0 ? "These changed methods ran whenever it failed, the rarest first:"
-                              : "No changed line ran in all runs that failed.",
-             lines, is_markdown, out);
-}
-
-enum finding_of_jars { JARS_BROKE, JARS_MENDED, JARS_UNDECIDED, JARS_NO_NEWS };
-
-static enum finding_of_jars finding_of_jars(const struct guard_jars *jars, const struct suspect *suspect)
-{
-    if (suspect->state == SUSPECT_CONFIRMED) {
-        return suspect->side == CHANGED ? JARS_BROKE : JARS_MENDED;
+    if (methods->len > 0) {
+        add_list(heading, lines, is_markdown, out);
     }
-    return suspect->side == CHANGED && suspect_is_news(jars, suspect) ? JARS_UNDECIDED : JARS_NO_NEWS;
+    return methods->len > 0;
 }
 
 static void add_suspects(const struct guard *guard, bool is_markdown, GString *out)
 {
     static const char *const headings[JARS_NO_NEWS] = {
-        "Broke:", "Mended:",
+        "Broke:", "Changed:", "Logged only by the new jar:", "Mended:",
         "Not decided. The new jar failed where the base did not, but too few fresh seeds ran or failed:"};
-    if (guard->failure != NULL) {
-        add_methods(guard, suspect_to_blame(guard->jars), is_markdown, out);
+    const struct suspect *blamed = suspects_find(guard->jars, JARS_BROKE);
+    g_autoptr(GString) lines = g_string_new(NULL);
+    if (blamed != NULL && !add_methods(guard, "These changed methods ran whenever it failed, the rarest first:",
+                                       blamed->reached, is_markdown, out)) {
+        add_list("No changed line ran in all runs that failed.", lines, is_markdown, out);
     }
-    for (enum finding_of_jars finding = 0; finding < JARS_NO_NEWS; finding++) {
-        g_autoptr(GString) lines = g_string_new(NULL);
+    for (enum jar_difference difference = 0; difference < JARS_NO_NEWS; difference++) {
+        g_string_truncate(lines, 0);
         for (guint i = 0; i < guard->jars->suspects->len; i++) {
-            if (finding_of_jars(guard->jars, guard->jars->suspects->pdata[i]) == finding) {
+            if (suspect_difference(guard->jars, guard->jars->suspects->pdata[i]) == difference) {
                 add_suspect(guard->jars->suspects->pdata[i], lines);
             }
         }
         if (lines->len > 0) {
-            add_list(headings[finding], lines, is_markdown, out);
+            add_list(headings[difference], lines, is_markdown, out);
         }
     }
+}
+
+static void add_lines_run(const struct guard *guard, bool were_held, bool is_markdown, GString *out)
+{
+    const struct aiming *aiming = &guard->jars->aiming;
+    g_autoptr(GArray) uses = g_array_new(FALSE, FALSE, sizeof(struct line_use));
+    for (guint i = 0; i < aiming->lines->len; i++) {
+        if (aiming->reaches[i].runs > 0 && (aiming->reaches[i].holds > 0) == were_held) {
+            g_array_append_vals(uses, &(struct line_use){i, were_held}, 1);
+        }
+    }
+    add_methods(
+        guard, were_held ? "These ran, and threads were held there:" : "These ran, but no thread was held there:", uses,
+        is_markdown, out);
 }
 
 static void add_changed_code(const struct guard *guard, bool is_markdown, GString *out)
@@ -159,6 +175,10 @@ static void add_changed_code(const struct guard *guard, bool is_markdown, GStrin
         g_strdup_printf("Of the changed code, %u of %s%s ran.%s", sum->lines_run, COUNTED(sum->lines, "line"), branches,
                         lines->len > 0 ? " Not exercised:" : "");
     add_list(heading, lines, is_markdown, out);
+    if (guard->jars != NULL) {
+        add_lines_run(guard, false, is_markdown, out);
+        add_lines_run(guard, true, is_markdown, out);
+    }
 }
 
 void guard_changes_text(const struct guard *guard, bool is_markdown, GString *out)
@@ -181,32 +201,36 @@ void guard_changes_text(const struct guard *guard, bool is_markdown, GString *ou
 
 static void add_suspect_json(const struct guard *guard, const struct suspect *suspect, GString *out)
 {
-    const GPtrArray *kinds = suspect->confirmed->len > 0 ? suspect->confirmed : suspect->counts.kinds;
-    g_autofree char *scenario = suspect_scenario(suspect);
+    const GPtrArray *kinds = suspect->counts.kinds;
+    g_autofree char *scenario = scenario_to_type(suspect->run->target->path);
+    json_string(out, "summary", suspect->symptom.headline);
     json_string(out, "scenario", scenario);
     json_string(out, "command", suspect->run->command);
-    json_uint(out, "base_runs", suspect->evidence->runs[BASE]);
-    json_uint(out, "new_runs", suspect->evidence->runs[CHANGED]);
+    json_uint(out, "base_runs", suspect->counts.runs[BASE]);
+    json_uint(out, "new_runs", suspect->counts.runs[CHANGED]);
     json_array(out, "failures");
-    for (guint i = 0; i < MAX(suspect->confirmed->len, 1); i++) {
-        const struct failure_count *count = kinds->pdata[i];
+    for (guint i = 0; i < kinds->len; i++) {
+        const struct symptom_count *count = kinds->pdata[i];
+        if (i > 0 && !suspect_confirms(suspect, count)) {
+            continue;
+        }
         json_object(out, NULL);
-        json_string(out, "signature", count->failure.signature);
+        json_string(out, "signature", count->symptom.signature);
         json_uint(out, "base", count->hits[BASE]);
         json_uint(out, "new", count->hits[CHANGED]);
         json_object_end(out);
     }
     json_array_end(out);
-    g_autoptr(GPtrArray) methods = suspect_methods(guard, suspect);
+    g_autoptr(GPtrArray) methods = jars_methods(guard->jars, suspect->reached);
     json_strings(out, "methods", methods);
 }
 
 static void add_suspects_json(const struct guard *guard, GString *out)
 {
-    static const char *const names[JARS_NO_NEWS] = {"broke", "mended", "undecided"};
+    static const char *const names[JARS_NO_NEWS] = {"broke", "changed", "logged", "mended", "undecided"};
     json_array(out, "differences");
     for (guint i = 0; guard->jars != NULL && i < guard->jars->suspects->len; i++) {
-        enum finding_of_jars finding = finding_of_jars(guard->jars, guard->jars->suspects->pdata[i]);
+        enum jar_difference finding = suspect_difference(guard->jars, guard->jars->suspects->pdata[i]);
         if (finding != JARS_NO_NEWS) {
             json_object(out, NULL);
             json_string(out, "result", names[finding]);
@@ -217,10 +241,33 @@ static void add_suspects_json(const struct guard *guard, GString *out)
     json_array_end(out);
 }
 
-static void add_changed_code_json(const struct changed_sum *sum, GString *out)
+static void add_places_json(const struct aiming *aiming, GString *out)
 {
+    json_array(out, "places");
+    for (guint i = 0; i < aiming->lines->len; i++) {
+        const struct changed_line *line = changed_line_at(aiming->lines, i);
+        if (!line->only_follows) {
+            json_object(out, NULL);
+            json_string(out, "file", line->file);
+            json_string(out, "method", line->method);
+            json_uint(out, "line", line->number);
+            json_uint(out, "runs", aiming->reaches[i].runs);
+            json_uint(out, "holds", aiming->reaches[i].holds);
+            json_object_end(out);
+        }
+    }
+    json_array_end(out);
+}
+
+static void add_changed_code_json(const struct guard *guard, GString *out)
+{
+    const struct changed_sum *sum = &guard->exercised;
     json_object(out, "changed_code");
     changed_sum_json(sum, out);
+    if (guard->jars != NULL) {
+        json_uint(out, "lines_held", sum->lines_held);
+        add_places_json(&guard->jars->aiming, out);
+    }
     json_object_end(out);
 }
 
@@ -239,7 +286,7 @@ void guard_changes_json(const struct guard *guard, GString *out)
     }
     json_array_end(out);
     if (guard->exercised.missed != NULL) {
-        add_changed_code_json(&guard->exercised, out);
+        add_changed_code_json(guard, out);
     } else {
         json_string(out, "changed_code", NULL);
     }

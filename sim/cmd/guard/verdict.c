@@ -1,5 +1,6 @@
 #include "sim/cmd/guard/verdict.h"
 
+#include "checker/campaign/guard/jars.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/compare/compare_report.h"
 #include "sim/cmd/guard/changes.h"
@@ -44,6 +45,19 @@ static bool tells_comparison(const struct guard *guard)
 static char *nothing_broke(const struct guard *guard)
 {
     g_autofree char *gaps = headline_of_gaps(gaps_to_tell(guard));
+    const struct suspect *open = suspects_find(guard->jars, JARS_UNDECIDED);
+    const struct suspect *changed = suspects_find(guard->jars, JARS_CHANGED);
+    if (open != NULL || changed != NULL) {
+        GString *text = g_string_new(NULL);
+        if (changed != NULL) {
+            g_string_append_printf(text, "CHANGED: %s.%s", changed->symptom.signature, open != NULL ? " " : gaps);
+        }
+        if (open != NULL) { /* The notes have the other gaps. */
+            g_string_append_printf(text, "NOT DECIDED: the new jar showed '%s' where the base did not.",
+                                   open->symptom.signature);
+        }
+        return g_string_free(text, FALSE);
+    }
     const char *start = interrupt_came() != 0               ? "Nothing broke until guard was interrupted."
                         : guard->targets->len == 0          ? "Nothing was searched."
                         : guard->result == GUARD_INCOMPLETE ? "Nothing broke, but a part is missing; see below."
@@ -92,8 +106,10 @@ static char *work_of(const struct guard *guard, enum guard_part part)
                                                                                        : "DID NOT RUN");
     }
     GString *text = g_string_new(NULL);
-    bool explores = part == PART_EXPLORATIONS || part == PART_DRAWN;
-    if (part == PART_DRAWN) {
+    bool explores = part == PART_EXPLORATIONS || (part == PART_DRAWN && guard->jars == NULL);
+    if (part == PART_DRAWN && !explores) {
+        g_string_append(text, "short scenarios");
+    } else if (part == PART_DRAWN) {
         g_string_append_printf(text, "%s", COUNTED(sum.runs, "exploration"));
     } else {
         g_string_append_printf(text, "%" G_GUINT64_FORMAT " of %s", sum.tried, COUNTED(sum.scenarios, "scenario"));
@@ -116,10 +132,16 @@ static void add_work(const struct guard *guard, bool is_markdown, GString *out)
                                           {.heading = is_markdown ? seed : NULL}};
     struct text_table *table = text_table_new(columns, G_N_ELEMENTS(columns));
     for (enum guard_part part = 0; part < PART_COMPARE; part++) {
-        if (guard->jars == NULL || part == PART_CHAOS || part == PART_SCENARIOS) {
+        if (guard->jars == NULL || (part != PART_CONFORMANCE && part != PART_EXPLORATIONS)) {
             text_table_add(table, "%s", guard_part_names[part]);
             text_table_take(table, work_of(guard, part));
         }
+    }
+    if (guard->jars != NULL) {
+        const unsigned *runs = guard->jars->seen.runs;
+        text_table_add(table, "%s", "in all");
+        text_table_add(table, "%s of the new jar and %u of the base, with %s of twins", COUNTED(runs[CHANGED], "run"),
+                       runs[BASE], COUNTED(guard->jars->twins, "pair"));
     }
     if (is_markdown) {
         text_table_markdown(table, out);

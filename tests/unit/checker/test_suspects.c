@@ -1,151 +1,172 @@
-/* What guard concludes about two jars from synthetic runs. */
+/* What guard concludes about two jars from synthetic runs, and the scenarios that it draws for them. */
+#include <string.h>
+
 #include "checker/campaign/guard/jars.h"
-#include "protocol/base/random.h"
+#include "checker/campaign/guard/twins.h"
+#include "checker/expect/judged_run.h"
 #include "tests/support/test.h"
 
 #define LOST "durable-acknowledged-writes: lost"
 #define OF_BOTH LOST " [known: unsynced-rename]"
 #define OF_OLD LOST " [known: zk-4643]"
-#define OTHER "total-order: skipped"
+#define JOBS 3U
 
-static const struct guard_target written = {.part = PART_SCENARIOS}, chaos = {.part = PART_CHAOS};
+static struct guard_target drawn = {.part = PART_DRAWN};
 
-static struct guard_jars *jars_of(int64_t base, int64_t changed)
+/* Each jar shows its signature in so many per cent of the seeds.  The first seed shows it with the new jar alone. */
+struct model {
+    unsigned percents[SIDE_COUNT];
+    const char *signatures[SIDE_COUNT];
+    enum symptom_class class;
+    bool is_upgrade;
+    bool keeps_failing; /* A run that keeps its beginning ends as that seed did. */
+};
+
+static void run(struct guard_jars *jars, const struct model *model, const struct jar_task *task)
 {
-    struct guard_jars *jars = guard_jars_new();
-    jars->releases[BASE] = base;
-    jars->releases[CHANGED] = changed;
-    return jars;
-}
-
-/* Each text has signatures with commas between them.  A run takes a second. */
-static struct jar_runs runs_of(const struct guard_jars *jars, const char *base, const char *changed)
-{
-    static uint64_t seed;
-    struct jar_runs runs = {.seed = ++seed, .reached = g_array_new(FALSE, FALSE, sizeof(guint)), .cpu_seconds = 1};
+    struct jar_runs runs = {.uses = g_array_new(FALSE, FALSE, sizeof(struct line_use)), .parting_ns = NS_PER_SECOND};
+    uint64_t seed = task->trial.redraw_ns > 0 && !model->keeps_failing ? task->trial.redraw_seed : task->trial.seed;
     for (guint side = 0; side < SIDE_COUNT; side++) {
-        g_auto(GStrv) signatures = g_strsplit(side == BASE ? base : changed, ",", -1);
-        runs.failures[side] = g_array_new(FALSE, FALSE, sizeof(struct jar_failure));
-        for (char **signature = signatures; *signature != NULL; signature++) {
-            const struct jar_failure failure = jar_failure_of(jars, *signature, *signature, "");
-            g_array_append_val(runs.failures[side], failure);
+        struct random random;
+        random_seed(&random, 2 * seed + side);
+        if ((task->sides >> side & 1U) != 0) {
+            const char *signature = model->signatures[side] != NULL ? model->signatures[side] : LOST;
+            const struct symptom symptom = symptom_of(jars, model->class, signature, "");
+            runs.symptoms[side] = g_array_new(FALSE, FALSE, sizeof symptom);
+            g_array_append_vals(runs.symptoms[side], &symptom,
+                                seed == 0 ? side == CHANGED : random_chance(&random, model->percents[side], 100));
         }
     }
-    return runs;
-}
-
-/* Returns the last suspect, or NULL. */
-static struct suspect *search(struct guard_jars *jars, const struct guard_target *target, const char *base,
-                              const char *changed)
-{
-    struct jar_runs runs = runs_of(jars, base, changed);
-    suspects_look(jars, target, &runs, true);
+    suspects_take(jars, task, &runs);
     jar_runs_clear(&runs);
-    return jars->suspects->len == 0 ? NULL : jars->suspects->pdata[jars->suspects->len - 1];
 }
 
-/* The jars show the signatures in so many per cent of the seeds. */
-static enum suspect_state try_seeds(struct guard_jars *jars, struct suspect *suspect, const char *signatures,
-                                    const unsigned percents[SIDE_COUNT], struct random *random)
+/* Counts the searches of 40 that end with that difference.  Results arrive out of order, as with several workers. */
+static unsigned count(struct model model, enum jar_difference difference)
 {
-    for (suspect->state = SUSPECT_IS_TRIED; suspect->state == SUSPECT_IS_TRIED;) {
-        const char *base = random_below(random, 100) < percents[BASE] ? signatures : "";
-        struct jar_runs runs = runs_of(jars, base, random_below(random, 100) < percents[CHANGED] ? signatures : "");
-        suspect_count(jars, suspect, &runs, 200);
-        jar_runs_clear(&runs);
-    }
-    return suspect->state;
-}
-
-static unsigned count_confirmed(unsigned base, unsigned changed)
-{
-    struct random random;
-    random_seed(&random, 1);
-    unsigned confirmed = 0;
-    for (int i = 0; i < 200; i++) {
-        struct guard_jars *jars = jars_of(30903, 30903);
-        struct suspect *suspect = search(jars, &written, "", LOST);
-        confirmed += try_seeds(jars, suspect, LOST, (unsigned[]){base, changed}, &random) == SUSPECT_CONFIRMED;
+    unsigned found = 0;
+    for (uint64_t search = 1; search <= 40; search++) {
+        struct guard_jars *jars = guard_jars_new();
+        jars->releases[BASE] = model.is_upgrade ? 30800 : 30903;
+        jars->releases[CHANGED] = 30903;
+        jars->next_fresh = search << 32;
+        aiming_init(&jars->aiming, g_array_new(FALSE, FALSE, sizeof(struct changed_line)), search);
+        for (uint64_t turn = 0, round = 0; round < 250 && suspects_find(jars, JARS_BROKE) == NULL; round++) {
+            struct jar_task tasks[JOBS];
+            for (guint i = 0; i < JOBS; i++) {
+                if (!suspects_next(jars, 1, false, &tasks[i])) {
+                    tasks[i] =
+                        (struct jar_task){.trial = {&drawn, true, .seed = turn == 0 ? 0 : (search << 16) + turn}};
+                    tasks[i].sides = turn++ % 6 == 1 || model.class == SYMPTOM_TWIN ? BOTH_SIDES : 1U << CHANGED;
+                }
+            }
+            for (guint i = JOBS; i-- > 0;) {
+                run(jars, &model, &tasks[i]);
+            }
+        }
+        found += suspects_find(jars, difference) != NULL;
         guard_jars_free(jars);
     }
-    return confirmed;
+    return found;
 }
 
 static void check_shares(void)
 {
-    for (unsigned both = 0; both <= 100; both += 10) {
-        CHECK(count_confirmed(both, both) <= 1);
+    static const unsigned shares[] = {1, 5, 30, 90};
+    for (size_t i = 0; i < G_N_ELEMENTS(shares); i++) {
+        CHECK_INT(count((struct model){.percents = {shares[i], shares[i]}}, JARS_BROKE), 0);
     }
-    CHECK_INT(count_confirmed(0, 100), 200);
-    CHECK(count_confirmed(0, 10) > 190);
-    CHECK(count_confirmed(10, 90) > 170);
-    CHECK_INT(count_confirmed(100, 0), 0);
-}
-
-static void check_directions(void)
-{
-    struct random random;
-    random_seed(&random, 1);
-    struct guard_jars *jars = jars_of(30800, 30903);
-    CHECK(search(jars, &written, OF_OLD, LOST) == NULL); /* A release that claims the fix still has the bug. */
-    CHECK(search(jars, &written, OF_OLD, OF_BOTH) == NULL);
-    struct suspect *suspect = search(jars, &chaos, OF_OLD "," OTHER, "");
-    CHECK_INT(try_seeds(jars, suspect, OF_OLD "," OTHER, (unsigned[]){100, 0}, &random), SUSPECT_CONFIRMED);
-    CHECK(suspect->side == BASE && suspect->confirmed->len == 2 && suspect_to_blame(jars) == NULL);
-    CHECK(search(jars, &chaos, OTHER, "") == suspect);
-    CHECK(search(jars, &chaos, "", LOST)->side == CHANGED); /* The old bug hides no new one. */
-    guard_jars_free(jars);
+    CHECK_INT(count((struct model){.percents = {0, 100}}, JARS_BROKE), 40);
+    CHECK_INT(count((struct model){.percents = {0, 10}}, JARS_BROKE), 40);
+    CHECK_INT(count((struct model){.percents = {10, 90}}, JARS_BROKE), 40);
+    CHECK_INT(count((struct model){.percents = {100, 0}}, JARS_BROKE), 0);
+    CHECK_INT(count((struct model){.percents = {100, 0}}, JARS_MENDED), 40);
 }
 
 static void check_known_bugs(void)
 {
-    struct guard_jars *jars = jars_of(30903, 30903);
-    CHECK(search(jars, &chaos, "", OF_BOTH) == NULL);
-    CHECK(search(jars, &written, OF_BOTH, OF_BOTH "," OTHER)->failure.signature == g_intern_string(OTHER));
-    CHECK(search(jars, &chaos, OF_BOTH, LOST)->failure.signature == g_intern_string(LOST));
-    /* A new bug may only ever show beside the mark of a known one. */
-    for (int i = 0; i < 20; i++) {
-        search(jars, &chaos, "", OF_BOTH);
-    }
-    CHECK(search(jars, &chaos, "", "")->failure.signature == g_intern_string(OF_BOTH));
-    guard_jars_free(jars);
+    /* A release that claims the fix still has the bug. */
+    CHECK_INT(count((struct model){{60, 60}, {OF_OLD, LOST}, .is_upgrade = true}, JARS_BROKE), 0);
+    CHECK_INT(count((struct model){{60, 60}, {OF_OLD, OF_BOTH}, .is_upgrade = true}, JARS_MENDED), 0);
+    CHECK_INT(count((struct model){{60, 60}, .signatures = {OF_BOTH, LOST}}, JARS_BROKE), 40);
+    CHECK_INT(count((struct model){{0, 60}, .signatures = {OF_BOTH, OF_BOTH}}, JARS_BROKE), 40);
+    CHECK_INT(count((struct model){.signatures = {OF_BOTH, OF_BOTH}}, JARS_UNDECIDED), 0);
 }
 
 static void check_rare_failures(void)
 {
-    struct random random;
-    random_seed(&random, 1);
-    struct guard_jars *jars = jars_of(30903, 30903);
-    struct suspect *suspect = search(jars, &chaos, "", LOST);
-    CHECK_INT(try_seeds(jars, suspect, LOST, (unsigned[]){0, 0}, &random), SUSPECT_UNDECIDED);
-    CHECK(suspect_is_news(jars, suspect));
-    for (int i = 0; i < 60; i++) {
-        search(jars, &chaos, "", i % 5 == 0 ? LOST : "");
-    }
-    CHECK(suspect_to_blame(jars) == suspect && suspect->evidence != &suspect->counts);
-    guard_jars_free(jars);
+    CHECK_INT(count((struct model){0}, JARS_UNDECIDED), 40);
+    CHECK_INT(count((struct model){.keeps_failing = true}, JARS_BROKE), 0);
+    CHECK(count((struct model){.percents = {0, 2}, .keeps_failing = true}, JARS_BROKE) >
+          10 + count((struct model){.percents = {0, 2}}, JARS_BROKE));
+}
 
-    jars = jars_of(30903, 30903);
-    suspect = search(jars, &chaos, "", LOST);
-    CHECK_INT(try_seeds(jars, suspect, LOST, (unsigned[]){100, 100}, &random), SUSPECT_DISMISSED);
-    for (int i = 0; i < 20; i++) {
-        search(jars, &chaos, "", LOST);
-    }
-    CHECK(suspect_to_blame(jars) == suspect);
-    guard_jars_free(jars);
+static void check_classes(void)
+{
+    CHECK_INT(count((struct model){{0, 50}, .class = SYMPTOM_TWIN}, JARS_CHANGED), 40);
+    CHECK_INT(count((struct model){{10, 10}, .class = SYMPTOM_TWIN}, JARS_CHANGED), 0);
+    CHECK_INT(count((struct model){{0, 50}, .class = SYMPTOM_UNCHECKED}, JARS_CHANGED), 40);
+    CHECK_INT(count((struct model){.class = SYMPTOM_UNCHECKED}, JARS_LOGGED), 40);
+    CHECK_INT(count((struct model){{0, 50}, .class = SYMPTOM_CHECKED}, JARS_LOGGED), 40);
+    CHECK_INT(count((struct model){{50, 90}, .class = SYMPTOM_ANSWER}, JARS_CHANGED), 0);
+}
 
-    jars = jars_of(30903, 30903);
-    suspect = search(jars, &written, "", LOST);
-    CHECK_INT(try_seeds(jars, suspect, OTHER, (unsigned[]){0, 100}, &random), SUSPECT_CONFIRMED);
-    CHECK_TEXT(suspect->run->guarantee, OTHER);
-    guard_jars_free(jars);
+static void check_drawn_scenarios(void)
+{
+    for (int is_of_disk = 0; is_of_disk <= 1; is_of_disk++) {
+        const struct changed_line line = {"A.java", "A.b", "A.c",
+                                          12,       34,    .words = is_of_disk ? "filetxnlog.commit" : "a.b"};
+        struct aiming aiming;
+        aiming_init(&aiming, g_array_append_vals(g_array_new(FALSE, FALSE, sizeof line), &line, 1), 1);
+        bool loses_power = false;
+        for (uint64_t i = 0; i < 300; i++) {
+            struct aim aim = aiming_draw(&aiming, i % 5 == 0);
+            g_autofree char *text = aim_text(&aim, NULL, aiming.lines, i % 2 == 0);
+            g_autoptr(GError) error = NULL;
+            scenario_free(scenario_parse("drawn", text, strlen(text), i, run_vocabulary(), &error));
+            CHECK_TEXT(error == NULL ? "" : error->message, "");
+            CHECK((strstr(text, i % 2 == 0 ? "A.c:34 " : "A.b:12 ") != NULL) == (aim.options[AIM_HOLD] != 0));
+            CHECK(i % 5 != 0 || (strstr(text, " hold") == NULL && strstr(text, "preemption 0") != NULL));
+            loses_power |= strstr(text, "kill") != NULL;
+        }
+        CHECK_INT(loses_power, is_of_disk);
+        aiming_clear(&aiming);
+    }
+}
+
+static void expect_twins(const struct record *base, const struct record *changed, const char *kind,
+                         const char *mirrored)
+{
+    struct twin_difference difference = twins_compare((const struct record *[]){base, changed});
+    CHECK_TEXT(difference.sentence == NULL ? "" : difference.kinds[CHANGED], kind);
+    CHECK_TEXT(difference.sentence == NULL ? "" : difference.kinds[BASE], mirrored);
+    twin_difference_clear(&difference);
+}
+
+static void check_twins(void)
+{
+    const char *text = "servers 1\nclients 1\nscript client 1: create /a, get /a watch, set /a 1, get /a\nrun for 4s\n";
+    g_autoptr(owned_scenario) scenario = scenario_parse("twin", text, strlen(text), 1, run_vocabulary(), NULL);
+    g_autoptr(owned_record) base = judged_rerun(scenario, &(struct simulation_options){.seed = 1}, NULL);
+    g_autoptr(owned_record) changed = judged_rerun(scenario, &(struct simulation_options){.seed = 1}, NULL);
+    struct operation_row *last = &g_array_index(changed->operations, struct operation_row, 3);
+    expect_twins(base, changed, "", "");
+    last->returned_ns++;
+    expect_twins(base, changed, "", "");
+    g_array_index(changed->stats, struct stat_row, last->stat).pzxid--;
+    expect_twins(base, changed, "a client gets a smaller value of 'pzxid'", "a client gets a larger value of 'pzxid'");
+    g_array_set_size(changed->events, 0);
+    expect_twins(base, changed, "a client does not get the event NodeDataChanged",
+                 "a client also gets the event NodeDataChanged");
 }
 
 static const struct test_case cases[] = {
     {"equal shares confirm nothing, and clearly different ones do", check_shares},
-    {"a failure of the base alone is mended, under any name", check_directions},
-    {"a known bug hides no new one", check_known_bugs},
-    {"chaos decides what its shrunk run cannot, and a failure is of the confirmed kind", check_rare_failures},
+    {"a known bug hides no new one, and another name is no other bug", check_known_bugs},
+    {"a kept beginning helps to confirm a rare failure, but never decides alone", check_rare_failures},
+    {"answers and exceptions are changes, unless both jars have them", check_classes},
+    {"drawn scenarios are valid, and lose power only for a change about the disk", check_drawn_scenarios},
+    {"twins differ by what a client gets, and not by when", check_twins},
     {NULL, NULL},
 };
 

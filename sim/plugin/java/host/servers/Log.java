@@ -102,14 +102,21 @@ final class Log extends Bytecode {
         server.say(Output.LOG, 0, 0, line.toString().replaceAll("\\s+", " "), Wire.NOTHING);
     }
 
-    /** Returns " in Class.method" for the innermost frame of Apache's code. */
-    static String placeOf(Throwable error) {
+    /** Returns the innermost frame of Apache's code, or null. */
+    static StackTraceElement frameOf(Throwable error) {
         for (StackTraceElement frame : error.getStackTrace()) {
             if (frame.getClassName().startsWith("org.apache.zookeeper.")) {
-                return " in " + frame.getClassName().replaceFirst(".*\\.", "") + "." + frame.getMethodName();
+                return frame;
             }
         }
-        return "";
+        return null;
+    }
+
+    /** Returns " in Class.method" for that frame. */
+    static String placeOf(Throwable error) {
+        StackTraceElement frame = frameOf(error);
+        return frame == null ? ""
+            : " in " + frame.getClassName().replaceFirst(".*\\.", "") + "." + frame.getMethodName();
     }
 
     /** Object.toString() would give the object a hash, and toString() of a server may need what has not run yet. */

@@ -311,6 +311,9 @@ final class Server extends Copy {
 
     /** A class that is missing or does not fit is no failure of the server. */
     void noteError(Throwable error) {
+        if (!isKilled() && !hasEnded) {
+            release.noteLogged(error);
+        }
         if (error instanceof LinkageError || error instanceof VirtualMachineError) {
             say(Output.PROBLEM, 0, 0, "the server fails with " + error + Log.placeOf(error)
                 + (error instanceof LinkageError ? "; check that its libraries are complete" : ""), Wire.NOTHING);
