@@ -59,6 +59,7 @@ def test_wrong_shards():
     for other, words in ((shard("2/2")[:200], "truncated"), ("", "stopped early"), (shard("2/3"), "--shard"),
                          (shard("2/2", "--seed=2"), "--seed"), (shard("2/2", clients=3), "scenarios"),
                          (shard("2/2").replace('"simulation": ', '"simulation": 1'), "simulation"),
+                         (json.dumps(json.loads(shard("2/2")), indent=1), "one line"),
                          (call(0, *QUICK, "a.scn"), "not a result of 'zksim guard --shard"),
                          ("\n".join(call(0, "sweep", "a.scn", "--seeds=1", "--format=json").split("\n")[:2]),
                           "from a sweep")):

@@ -79,7 +79,9 @@ def test_the_chaos_of_the_library():
     needs(os.environ.get("ZKSIM_SLOW") == "2")
     library = Path(__file__).resolve().parents[2] / "scenarios"
     files = sorted(set(library.glob("chaos*.scn")) - {library / "chaos-commit.scn"})
-    call(0, "sweep", *files, APACHE, "--seeds=1", "-j1", "--set=accept=all")
+    text = call(1, "sweep", *files, APACHE, "--seeds=1", "-j1", "--format=json")  # The jar has bugs.
+    runs = [json.loads(line) for line in text.split("\n")[:len(files)]]
+    check(all(run.get("events", 0) > 1000 and not run.get("error") for run in runs), text)
 
 
 def test_wrong_paths():

@@ -288,9 +288,6 @@ static void add_outcome(const struct shard_sum *sum, struct check_outcome *all, 
         }
     }
     outcome_add(all, own);
-    if (own->failure != NULL && (all->failure == NULL || strstr(all->failure, own->failure) == NULL)) {
-        outcome_fail(all, "%s", own->failure);
-    }
 }
 
 static void sum_places(struct shard_sum *sum)
@@ -346,6 +343,7 @@ static gint compare_numbers(gconstpointer a, gconstpointer b)
 
 void shard_sum_conclude(struct shard_sum *sum, const char *missing)
 {
+    g_autoptr(GHashTable) failures = g_hash_table_new(g_str_hash, g_str_equal);
     g_ptr_array_sort(sum->shards, compare_numbers);
     for (guint i = 0; i < sum->shards->len; i++) {
         add_findings(sum, sum->shards->pdata[i]);
@@ -358,6 +356,9 @@ void shard_sum_conclude(struct shard_sum *sum, const char *missing)
         add_work(sum, shard->json);
         add_outcome(sum, &sum->outcome, &shard->outcome);
         add_outcome(sum, &sum->unusual, &shard->unusual);
+        if (shard->outcome.failure != NULL && g_hash_table_add(failures, shard->outcome.failure)) {
+            outcome_fail(&sum->outcome, "%s", shard->outcome.failure);
+        }
         worsen(sum, shard->result);
     }
     if (missing != NULL) {

@@ -132,6 +132,10 @@ static bool read_lines(struct merge *merge, struct file_reader *reader, FILE *fi
         if (start == NULL) {
             g_prefix_error(error, "%s:%u: ", reader->path, reader->line);
             ok = false;
+        } else if (g_str_equal(start, "{")) {
+            g_set_error(error, USAGE_ERROR, 0, "%s:%u: each result has to be one line; 'jq -c .' joins the lines",
+                        reader->path, reader->line);
+            ok = false;
         } else if (*start != '\0') {
             ok = (shard_is_of_guard(start) ? read_guard : read_line)(merge, reader, start, error);
         }
