@@ -170,9 +170,14 @@ final class Stalls {
         return task.thread().getName().replaceFirst("\\(.*", "");
     }
 
+    /** A thread that waits to enter a synchronized method has no line there yet, so its caller's is named. */
     private static String describeWait(Task task) {
         StackTraceElement[] stack = task.stack();
-        int line = frameOf(stack).getLineNumber();
-        return nameOf(task) + " waits at " + methodOf(stack) + (line > 0 ? ":" + line : "");
+        StackTraceElement[] lined =
+            Arrays.stream(stack).filter(frame -> frame.getLineNumber() > 0).toArray(StackTraceElement[]::new);
+        int line = frameOf(lined).getLineNumber();
+        String place = line == 0 ? "" : frameOf(stack).getLineNumber() > 0 ? ":" + line
+            : " (from " + methodOf(lined) + ":" + line + ")";
+        return nameOf(task) + " waits at " + methodOf(stack) + place;
     }
 }
