@@ -6,6 +6,7 @@ import os
 import re
 import sqlite3
 import sys
+from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
 from harness import IS_SLOW, check, needs, run_tests

@@ -44,7 +44,7 @@ lint-scenarios:
 # Debian's jars name others that are not installed.
 JAVAC_LINT := -Xlint:all,-path -Werror
 JAVA_USERS = $(shell find scenarios tests -name '*.java' -not -path 'tests/compat/*' -not -path 'tests/data/*' -not -path 'tests/apache/*' | sort) tests/apache/CuratorBugs.java
-JAVA_JARS := curator-recipes curator-test zookeeper-recipes-lock zookeeper-recipes-election junit4 junit-jupiter-api jackson-databind mockito-core
+JAVA_JARS := curator-recipes curator-test zookeeper-recipes-lock zookeeper-recipes-election junit4 junit-jupiter-api jackson-databind mockito-core asm-all
 lint-java:
 	@rm -rf build/java && java -XX:TieredStopAtLevel=1 sim/plugin/java/Build.java sim/plugin/java build/java /usr/share/java/asm-all.jar -Xlint:all -Werror
 	@javac -J-XX:TieredStopAtLevel=1 --release 17 -proc:none -encoding UTF-8 $(JAVAC_LINT) -d build/java/users \
