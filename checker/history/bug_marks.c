@@ -3,6 +3,7 @@
 
 #include "checker/history/calm.h"
 #include "checker/history/condition.h"
+#include "checker/history/fuzzy_trees.h"
 #include "checker/history/walk.h"
 #include "protocol/base/hash.h"
 #include "protocol/wire/op.h"
@@ -63,6 +64,7 @@ struct marking {
     zxid_t latest;                         /* of all that were proposed or logged */
     const struct observation_row *dropped; /* the last TRUNC of what its sender had not applied */
     zxid_t committed;
+    const bool *is_fuzzy;                     /* by observation */
     int64_t established;                      /* the latest epoch */
     const struct observation_row *lost_epoch; /* the last rename of a currentEpoch that was lost */
 };
@@ -268,6 +270,8 @@ static void fuzzy_digest(struct marking *at, const struct server *server, const 
                row->digest_mismatch.zxid < server->bad_snapshot->bad_restore.zxid) {
         mark(at, fails(HARMS_STEP, PRECEDENCE_RISK, row, "digest-mismatch"), server->bad_snapshot,
              "had written a snapshot in the middle of a transaction");
+    } else if (row->type == OBSERVE_DIGEST_MISMATCH && at->is_fuzzy[row - observation_at(at->history, 0)]) {
+        mark(at, fails(HARMS_STEP, PRECEDENCE_RISK, row, "digest-mismatch"), row, NULL);
     }
 }
 
@@ -679,6 +683,8 @@ GArray *bug_marks_of(const struct history *history)
     g_autofree guint *first_open = g_new0(guint, history->record->nodes->len);
     GArray *marks = g_array_new(FALSE, FALSE, sizeof(struct bug_mark));
     struct marking marking = {history, servers, reconfigs, marks, .first_open = first_open};
+    g_autofree bool *is_fuzzy = fuzzy_trees_of(history);
+    marking.is_fuzzy = is_fuzzy;
     calm_list_servers(history->record, marking.nodes);
     history_walk(history, &walk, &marking);
     return marks;

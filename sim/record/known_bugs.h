@@ -55,7 +55,7 @@
     X(BUG_FUZZY_ACL, "fuzzy-acl", FLAW_COUNT,                                                                          \
       "a replay uses the number of an ACL that is newer than the snapshot's table of ACLs")                            \
     X(BUG_FUZZY_DIGEST, "fuzzy-digest", FLAW_COUNT,                                                                    \
-      "a snapshot has part of a transaction, and the digest from before it")
+      "a server reports a wrong digest, because a snapshot has parts of later transactions")
 
 #define MEMBER(member, ...) member,
 enum known_bug { KNOWN_BUGS(MEMBER) KNOWN_BUG_COUNT };

@@ -11,6 +11,7 @@
 
 #include "checker/history/electorate.h"
 #include "checker/history/explain.h"
+#include "checker/history/fuzzy_trees.h"
 #include "checker/history/lost_disks.h"
 #include "checker/history/tree_listing.h"
 #include "protocol/wire/op.h"
@@ -41,6 +42,7 @@ struct zab {
     uint64_t *masks;      /* per change: the servers that delivered it */
     int64_t *digests;     /* per change: tree digest after it, once seen */
     int32_t *digest_seen; /* per change: the observation that gave it, or NO_INDEX */
+    bool *is_fuzzy;       /* see fuzzy_trees.h */
 };
 
 /* ---- total order ------------------------------------------------------------------------------------------------ */
@@ -117,8 +119,8 @@ static void check_digest(struct zab *zab, int32_t observation, size_t index, int
     struct history *history = zab->history;
     struct report *report = &history->reports[GUARANTEE_REPLICA_AGREEMENT];
     int32_t other = zab->digest_seen[index];
-    if (digest == 0) {
-        return; /* not told */
+    if (digest == 0 || (zab->is_fuzzy != NULL && zab->is_fuzzy[observation])) {
+        return; /* not told, or not comparable */
     }
     if (other == NO_INDEX) {
         zab->digest_seen[index] = observation;
@@ -771,6 +773,7 @@ void pass_zab(struct history *history)
     zab->masks = g_new0(uint64_t, changes);
     zab->digests = g_new0(int64_t, changes);
     zab->digest_seen = index_array(changes);
+    zab->is_fuzzy = fuzzy_trees_of(history);
     find_servers(zab);
     follow_servers(zab);
     check_mismatches(history);
@@ -782,6 +785,7 @@ void pass_zab(struct history *history)
     g_free(zab->masks);
     g_free(zab->digests);
     g_free(zab->digest_seen);
+    g_free(zab->is_fuzzy);
     g_free(zab->server_of);
     g_free(zab);
 }

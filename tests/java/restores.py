@@ -1,0 +1,61 @@
+#!/usr/bin/python3
+"""tests/java/restores.py ZKSIM: what Apache's server could restart from is tried without a crash."""
+import os
+import re
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
+from harness import TOP, check, needs, run_tests
+from programs import FOLDER, call, has
+from server_jar import JAR, edited
+
+HELD = f"{TOP}/tests/data/holds"
+ALONE = ("servers 1", "clients 1", "set snapCount 4", "set reconnectPause 20ms", "set bootTime 10ms")
+WRITES = (*ALONE, "script client 1: create /a, create /b, create /c, create /d, wait 1s, children /", "run for 2s")
+# Only a server that loads a snapshot runs this.
+LOSES_CHILDREN = "DataTree.deserialize skips addChild"
+
+
+def scenario(name, *lines):
+    (FOLDER / name).write_text("\n".join([*lines, ""]))
+    return name
+
+
+def test_a_bad_snapshot_and_its_crash():
+    jar = edited("childless", LOSES_CHILDREN)
+    text = has(call(1, "run", scenario("a.scn", *WRITES), jar, "--history=a.db"), "the children of / lack ")
+    has(call(1, "check", "a.db", JAVA_HOME="/nowhere"), "the children of / lack ")
+    check(re.search(r"(?m)^linearizable-writes +holds", text), text)
+    sound = call(0, "run", "a.scn", f"--apache={JAR}")
+    check(re.search(r"(?m)^durable-server-state +holds", sound), sound)
+    has(sound, re.search(r"(?m)^digest \w+", text)[0])
+    crash = re.search(r"add: (when .*)", text)[1]
+    has(call(1, "run", scenario("b.scn", *WRITES, crash), jar), "violated linearizable-writes")
+
+
+def test_a_report_tells_what_a_client_then_sees():
+    needs(os.environ.get("ZKSIM_SLOW") == "2")
+    call(1, "run", scenario("a.scn", *WRITES), edited("reported", LOSES_CHILDREN), "--report=a.html")
+    has((FOLDER / "a.html").read_text(), "the original run also violates linearizable-writes")
+
+
+def test_purges_and_snaps():
+    """The purge keeps no log from before its oldest snapshot, and a SNAP loses its znodes."""
+    needs(os.environ.get("ZKSIM_SLOW") == "2")
+    jar = edited("careless", "PurgeTxnLog.purgeOlderSnapshots skips addAll",
+                 "ZKDatabase.deserializeSnapshot skips deserializeSnapshot")
+    name = scenario("purge.scn", *ALONE, "workload register rate=500/s read=0%", "every 500ms crash server 1 for 10ms",
+                    "run for 1400ms")
+    has(call(1, "sweep", name, jar, "--seeds=1..6", "-j1"), "bad-restore (missing log)")
+    has(call(1, "run", f"{HELD}/fuzzy-digest.scn", jar), "A server sent a snapshot that does not give its own state")
+
+
+def test_known_bugs():
+    bugs = ("fuzzy-acl", "fuzzy-digest", "truncate-unapplied")
+    text = call(1, "sweep", *(f"{HELD}/{bug}.scn" for bug in bugs), "--seeds=1..2", "-j1", f"--apache={JAR}",
+                "--set=accept=zk-4643")
+    has(text, *(f"known bug {bug}: " for bug in bugs))
+    check("new failure" not in text, text)
+
+
+run_tests(globals())
