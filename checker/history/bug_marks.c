@@ -35,6 +35,9 @@ struct server {
     zxid_t diff_end;  /* of the last DIFF with transactions that this process has got */
     zxid_t config;    /* the version that is in force */
 
+    const struct observation_row *left; /* the end of its last role, until it has another */
+    bool has_applied_late;              /* since then */
+
     zxid_t closing; /* the last closeSession that it has proposed, until it has delivered that */
 
     zxid_t logged;     /* what it has last synced */
@@ -368,11 +371,17 @@ static void zk_4712(struct marking *at, const struct server *server, const struc
     }
 }
 
+/* Between two roles a server replays its log.  The old role's thread applies a transaction after that, or meanwhile. */
 static void late_apply(struct marking *at, const struct server *server, const struct observation_row *row)
 {
-    if (row->type == OBSERVE_DELIVERED && row->delivered.zxid <= server->voted) {
-        mark(at, data_after(at, row->node, row->delivered.zxid - 1), row,
-             "applied a transaction that its tree had already");
+    const char *words = "applied a transaction that its tree had already";
+    bool has_mismatch = server->left != NULL && server->mismatch != NULL && server->mismatch > server->left;
+    if (row->type == OBSERVE_DELIVERED && (row->delivered.zxid <= server->voted || has_mismatch)) {
+        at->now_ns = has_mismatch ? server->mismatch->time_ns : row->time_ns;
+        mark(at, data_after(at, row->node, row->delivered.zxid - 1), row, words);
+        at->now_ns = row->time_ns;
+    } else if (row->type == OBSERVE_DIGEST_MISMATCH && server->left != NULL && server->has_applied_late) {
+        mark(at, data_after(at, row->node, MIN(server->applied, row->digest_mismatch.zxid) - 1), row, words);
     }
 }
 
@@ -550,6 +559,7 @@ static void follow_role(struct marking *at, struct server *server, const struct 
     switch ((int)row->type) {
     case OBSERVE_APACHE:
         server->release = row->apache.release;
+        server->left = NULL;
         break;
     case OBSERVE_LOOKING:
         server->is_joining = server->is_elected = false;
@@ -559,6 +569,7 @@ static void follow_role(struct marking *at, struct server *server, const struct 
         server->is_elected = node_of(at, row->elected.leader) == row->node;
         break;
     case OBSERVE_EPOCH_ACCEPTED:
+        server->left = NULL;
         server->accepted = row->epoch_accepted.epoch;
         server->unsaved = NULL;
         break;
@@ -567,6 +578,7 @@ static void follow_role(struct marking *at, struct server *server, const struct 
             server->diff_end = row->sync_received.zxid;
         }
         server->sync = row;
+        server->left = NULL;
         server->entered = server->voted = 0;
         server->is_joining = true;
         break;
@@ -581,6 +593,8 @@ static void follow_role(struct marking *at, struct server *server, const struct 
         server->is_joining = false;
         break;
     case OBSERVE_STEPPED_DOWN:
+        server->left = row;
+        server->has_applied_late = false;
         server->failed_write = row->stepped_down.reason == STEP_DOWN_DISK ? row : server->failed_write;
         break;
     case OBSERVE_MEMBERSHIP:
@@ -608,6 +622,7 @@ static void follow_data(struct marking *at, struct server *server, const struct 
         break;
     case OBSERVE_DELIVERED:
         server->applied_before = server->applied;
+        server->has_applied_late = true;
         server->applied = row->delivered.zxid;
         server->closing = row->delivered.zxid >= server->closing ? 0 : server->closing;
         break;

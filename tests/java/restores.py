@@ -23,8 +23,8 @@ def scenario(name, *lines):
 
 def test_a_bad_snapshot_and_its_crash():
     jar = edited("childless", LOSES_CHILDREN)
-    text = has(call(1, "run", scenario("a.scn", *WRITES), jar, "--history=a.db"), "the children of / lack ")
-    has(call(1, "check", "a.db", JAVA_HOME="/nowhere"), "the children of / lack ")
+    text = has(call(1, "run", scenario("a.scn", *WRITES), jar, "--history=a.db"), "the children of /zookeeper lack config")
+    has(call(1, "check", "a.db", JAVA_HOME="/nowhere"), "the children of /zookeeper lack config")
     check(re.search(r"(?m)^linearizable-writes +holds", text), text)
     sound = call(0, "run", "a.scn", f"--apache={JAR}")
     check(re.search(r"(?m)^durable-server-state +holds", sound), sound)
@@ -47,7 +47,16 @@ def test_purges_and_snaps():
     name = scenario("purge.scn", *ALONE, "workload register rate=500/s read=0%", "every 500ms crash server 1 for 10ms",
                     "run for 1400ms")
     has(call(1, "sweep", name, jar, "--seeds=1..6", "-j1"), "bad-restore (missing log)")
-    has(call(1, "run", f"{HELD}/fuzzy-digest.scn", jar), "A server sent a snapshot that does not give its own state")
+    name = scenario("snap.scn", "servers 3", "clients 1", "set snapshotSizeFactor -1", "script client 1: create /a",
+                    "at 100ms crash server 1 for 2s", "run for 3s")
+    has(call(1, "run", name, jar), "A server sent a snapshot that does not give its own state")
+
+
+def test_a_fuzzy_snap_is_no_wrong_tree():
+    name = scenario("fuzzy.scn", "servers 3", "clients 1", "set reconnectPause 20ms", "set snapshotSizeFactor -1",
+                    "set accept fuzzy-digest", "workload register rate=40/s read=0%", "at 100ms crash server 1 for 1s",
+                    "at 1s hold leader DataTree.serializeNodes 200ms", "run for 2s", "expect observed snapshot-loaded")
+    call(0, "run", name, f"--apache={JAR}")
 
 
 def test_known_bugs():
