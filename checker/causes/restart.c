@@ -27,15 +27,17 @@ char *restart_try(const struct scenario *scenario, const struct simulation_optio
                   const struct finding *finding)
 {
     g_autofree char *line = restores_crash_line(finding);
-    g_autoptr(owned_scenario) parsed = line == NULL
-                                           ? NULL
-                                           : scenario_parse(scenario->name, scenario->text, strlen(scenario->text),
-                                                            options->seed, run_vocabulary(), NULL);
-    if (parsed == NULL || !scenario_add_fault(parsed, line, options->seed, run_vocabulary(), NULL)) {
+    g_autofree char *whole = line == NULL ? NULL : g_strconcat(scenario->text, "\n", line, "\n", NULL);
+    g_autoptr(owned_scenario) parsed =
+        line == NULL ? NULL
+                     : scenario_parse(scenario->name, whole, strlen(whole), options->seed, run_vocabulary(), NULL);
+    if (parsed == NULL) {
         return NULL;
     }
     struct scenario crashing = *scenario; /* the command's options may have changed it */
     crashing.faults = parsed->faults;
+    crashing.lines = parsed->lines;
+    crashing.text = parsed->text;
     g_autoptr(owned_record) record = judged_rerun(&crashing, options, NULL);
     if (record == NULL) {
         return NULL;

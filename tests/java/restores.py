@@ -23,20 +23,14 @@ def scenario(name, *lines):
 
 def test_a_bad_snapshot_and_its_crash():
     jar = edited("childless", LOSES_CHILDREN)
-    text = has(call(1, "run", scenario("a.scn", *WRITES), jar, "--history=a.db"), "the children of /zookeeper lack config")
+    text = call(1, "run", scenario("a.scn", *WRITES), jar, "--history=a.db", "--report=a.html")
     has(call(1, "check", "a.db", JAVA_HOME="/nowhere"), "the children of /zookeeper lack config")
     check(re.search(r"(?m)^linearizable-writes +holds", text), text)
     sound = call(0, "run", "a.scn", f"--apache={JAR}")
     check(re.search(r"(?m)^durable-server-state +holds", sound), sound)
     has(sound, re.search(r"(?m)^digest \w+", text)[0])
     crash = re.search(r"add: (when .*)", text)[1]
-    has(call(1, "run", scenario("b.scn", *WRITES, crash), jar), "violated linearizable-writes")
-
-
-def test_a_report_tells_what_a_client_then_sees():
-    needs(os.environ.get("ZKSIM_SLOW") == "2")
-    call(1, "run", scenario("a.scn", *WRITES), edited("reported", LOSES_CHILDREN), "--report=a.html")
-    has((FOLDER / "a.html").read_text(), "the original run also violates linearizable-writes")
+    has((FOLDER / "a.html").read_text(), crash, "the original run also violates linearizable-writes")
 
 
 def test_purges_and_snaps():
@@ -45,8 +39,8 @@ def test_purges_and_snaps():
     jar = edited("careless", "PurgeTxnLog.purgeOlderSnapshots skips addAll",
                  "ZKDatabase.deserializeSnapshot skips deserializeSnapshot")
     name = scenario("purge.scn", *ALONE, "workload register rate=500/s read=0%", "every 500ms crash server 1 for 10ms",
-                    "run for 1400ms")
-    has(call(1, "sweep", name, jar, "--seeds=1..6", "-j1"), "bad-restore (missing log)")
+                    "at 0s hold servers DataTree.setData 5ms", "run for 900ms")
+    has(call(1, "sweep", name, jar, "--seeds=1..3", "-j1"), "bad-restore (missing log)")
     name = scenario("snap.scn", "servers 3", "clients 1", "set snapshotSizeFactor -1", "script client 1: create /a",
                     "at 100ms crash server 1 for 2s", "run for 3s")
     has(call(1, "run", name, jar), "A server sent a snapshot that does not give its own state")

@@ -76,6 +76,9 @@ final class Loader extends Scratch {
             note(Sign.EARLY_DIGEST, mismatch < trial.begun);
             difference = new Difference("digest", "loading reports a wrong digest at " + State.hex(mismatch));
         }
+        if (difference == null && gap >= 0 && trial.beforePurge != null) {
+            difference = new Difference("", "only by chance the state is the same");
+        }
         return difference == null ? null : orGap(difference);
     }
 

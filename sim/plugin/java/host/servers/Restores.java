@@ -41,7 +41,8 @@ final class Restores {
         ByteArrayOutputStream sent;
         State live;
         boolean trustsDigests;
-        private DataFiles beforePurge;
+        /** Null unless a purge is tried. */
+        DataFiles beforePurge;
     }
 
     Restores(Server server, Observer observer) {
