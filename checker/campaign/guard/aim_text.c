@@ -65,7 +65,7 @@ static const struct choice {
     [AIM_CHURN] = {NULL,
                    FOR_ALL,
                    {{8, "", NULL},
-                    {1, "workload ephemeral path=/churn rate=80/s churn=10ms clients=1", "session"},
+                    {1, "workload ephemeral path=/churn rate=$RATE/s read=20% churn=5ms clients=1", "session"},
                     {2, "workload ephemeral path=/churn rate=40/s churn=80ms", "session"}}},
     [AIM_SNAPSHOTS] = {NULL, FOR_ALL, {{3, "", NULL}, {3, "set snapCount 4", SNAPSHOT}, {1, "set snapCount 20", NULL}}},
     [AIM_SPEED] = {NULL,

@@ -150,7 +150,7 @@ static bool shrink_into(struct guard *guard, struct guard_failure *failure, cons
 }
 
 /* The page names the scenario's file, so it can be made only after this.  An earlier one goes with its scenario. */
-static void shrink_failure(struct guard *guard, struct guard_failure *failure, int64_t time_us)
+static void keep_smallest(struct guard *guard, struct guard_failure *failure, int64_t time_us)
 {
     g_autofree char *file = guard_file_for(guard, failure->target, failure->seed, OUTPUT_SCENARIO);
     g_autofree char *page = guard_file_for(guard, failure->target, failure->seed, OUTPUT_PAGE);
@@ -295,7 +295,7 @@ void guard_follow_up(struct guard *guard)
     } else if (target->path != NULL && failure->harm == HARM_VIOLATION && guard->shrinks && failure->file == NULL) {
         /* A moment is left for the page, the base and the comparison.  A jar would use any time that it gets. */
         int64_t time_us = guard_left_us(guard) - 2 * LEAST_US;
-        shrink_failure(guard, failure, MAX(failure->jar != NULL ? MIN(time_us, JAR_SHRINKING_US) : time_us, LEAST_US));
+        keep_smallest(guard, failure, MAX(failure->jar != NULL ? MIN(time_us, JAR_SHRINKING_US) : time_us, LEAST_US));
     }
     failure->scenario = failure->scenario == NULL ? NULL : only_statements(failure->scenario);
 

@@ -2,7 +2,7 @@
 
 #include "sim/host/terminal.h"
 
-#define TWIN_EVERY 6U                 /* of the short runs */
+#define TWIN_EVERY 8U                 /* of the short runs */
 #define SKIPS_MOST 5U                 /* A scenario that has not run after so many seeds does not suit a jar. */
 #define FRESH_SEEDS UINT64_C(1000000) /* lie so far behind the first seed of the search */
 
@@ -36,7 +36,7 @@ static void aim_task(struct guard *guard, struct jar_task *task)
     task->trial.is_aimed = target->path == NULL || (target->text != NULL && (is_twin || has_holds));
     task->trial.aim = aiming_draw(&guard->jars->aiming, is_twin);
     /* The base's failures show what was mended. */
-    bool seeks_mended = turn % 12 == 2 && !target->is_of_library;
+    bool seeks_mended = turn % (target->path == NULL ? 2 * TWIN_EVERY : 4) == 2 && !target->is_of_library;
     seeks_mended |= jars_are_upgrade(guard->jars) && target->is_of_library && (turn == 0 || target->is_reproduction);
     task->sides = is_twin || seeks_mended ? BOTH_SIDES : 1U << CHANGED;
 }
