@@ -10,6 +10,7 @@
 #include "protocol/server/reconfig/membership.h"
 #include "sim/apache/jvm.h"
 #include "sim/store/data_file.h"
+#include "sim/world/thread_hold.h"
 
 #define ROOT "/simulated" /* as in DataFolder.java */
 #define STATIC_FILE "zoo.cfg"
@@ -162,6 +163,7 @@ void apache_add_boot(GByteArray *request, const struct server_config *config, st
     g_autofree char *zoo_cfg = zoo_cfg_of(config, disk);
     g_autofree char *id = g_strdup_printf("%" PRId64, config->id);
     jvm_add_bytes(request, bytes_of(g_quark_to_string(config->apache)));
+    jvm_add_bytes(request, bytes_of(thread_hold_places()));
     jvm_add_bytes(request, bytes_of(properties));
     jvm_add_int(request, (int32_t)config->member_count);
     for (size_t i = 0; i < config->member_count; i++) {

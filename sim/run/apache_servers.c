@@ -280,6 +280,9 @@ bool apache_servers_prepare(struct ensemble *ensemble, const struct scenario *sc
         return refuse(scenario, why != NULL ? why : setting, error);
     }
     settings->value[SETTING_FILE_SYSTEM] = 1;
+    for (const char *const *place = chaos_thread_places; *place != NULL; place++) {
+        thread_hold_foresee(*place); /* also for later runs of the same JVM */
+    }
     return open_jars(ensemble, scenario, error) && check_places(scenario, settings, error);
 }
 

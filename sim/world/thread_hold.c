@@ -7,6 +7,23 @@
 
 static GHashTable *known; /* struct thread_hold, by the GQuark of its text */
 
+static GString *places;
+
+const char *thread_hold_places(void)
+{
+    return places == NULL ? "" : places->str;
+}
+
+void thread_hold_foresee(const char *place)
+{
+    static GData *foreseen;
+    if (g_datalist_get_data(&foreseen, place) == NULL) {
+        places = places != NULL ? places : g_string_new(NULL);
+        g_string_append_printf(places, "%s\n", place);
+        g_datalist_set_data(&foreseen, place, places);
+    }
+}
+
 static void add_quantity(GString *text, const char *before, enum quantity quantity, int64_t value)
 {
     char printed[QUANTITY_TEXT_MAX];
@@ -28,6 +45,7 @@ int64_t thread_hold_value(const struct thread_hold *hold)
     if (!g_hash_table_contains(known, GUINT_TO_POINTER(value))) {
         struct thread_hold *kept = g_memdup2(hold, sizeof *hold);
         kept->place = g_intern_string(hold->place);
+        thread_hold_foresee(hold->place);
         g_hash_table_insert(known, GUINT_TO_POINTER(value), kept);
     }
     return value;

@@ -22,6 +22,11 @@ const struct thread_hold *thread_hold_of(int64_t value);
 /* "Leader.shutdown 50ms chance 3%", as a scenario writes it. */
 const char *thread_hold_text(int64_t value);
 
+/* A server that starts has to know where it may be held.  These are the places of all values of this process and the
+ * foreseen ones, each on a line. */
+const char *thread_hold_places(void);
+void thread_hold_foresee(const char *place);
+
 struct hold_in_force {
     enum fault_kind kind;
     int64_t value;

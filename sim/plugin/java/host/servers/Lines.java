@@ -3,6 +3,7 @@ package zksim.host.servers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -32,6 +33,11 @@ final class Lines extends Bytecode {
     private final Map<String, Map<Integer, Site>> sites = new HashMap<>();
     /** The lines that have code, by class and method. */
     private final Map<String, Map<String, NavigableSet<Integer>>> outlines = new HashMap<>();
+    /** Only these methods tell of their lines, because all together would make a run a third slower. */
+    private final Set<String> wanted = new HashSet<>();
+    private final Set<String> loadedWithout = new HashSet<>();
+    /** After one was wanted too late, so that the classes are loaded again only once. */
+    private boolean wantsAll;
 
     /** A line of a method. Line 0 is the start of each method with that name. */
     static final class Site {
@@ -54,8 +60,22 @@ final class Lines extends Bytecode {
         return ALL.get(number);
     }
 
-    /** Its visits count from now on. A line that the jar lacks has none. */
+    void want(String method) {
+        wanted.add(method);
+        wantsAll |= loadedWithout.contains(method);
+    }
+
+    boolean takeNeedToReload() {
+        boolean needs = wantsAll && !loadedWithout.isEmpty();
+        if (needs) {
+            loadedWithout.clear();
+        }
+        return needs;
+    }
+
+    /** Its visits count from the next start of a server on. A line that the jar lacks has none. */
     Site site(String method, int line) {
+        want(method);
         Site site = sitesOf(method).computeIfAbsent(line, Site::new);
         WatchedLines.watch(site.number);
         return site;
@@ -113,8 +133,11 @@ final class Lines extends Bytecode {
 
     void insertInto(ClassNode node) {
         for (MethodNode method : classes.contains(node.name) ? node.methods : List.<MethodNode>of()) {
-            if (method.instructions.size() > 0) {
-                insertInto(method, sitesOf(simple(node.name) + "." + method.name));
+            String name = simple(node.name) + "." + method.name;
+            if (!wantsAll && !wanted.contains(name)) {
+                loadedWithout.add(name);
+            } else if (method.instructions.size() > 0) {
+                insertInto(method, sitesOf(name));
             }
         }
     }
