@@ -71,7 +71,7 @@ def test_differences():
     shards = synthetic(1, a="undecided", b="undecided", c="mended"), synthetic(2, a="changed", c="mended")
     found = json.loads(merge(0, *shards, form="json"))["differences"]
     check([one["command"] for one in found] == ["repeat b 1", "repeat c 1", "repeat a 2"], found)
-    has(merge(0, *shards).split("\n")[0], "No shard could decide 1 difference.")
+    has(merge(0, *shards).split("\n")[0], "CHANGED: a. NOT DECIDED: the new jar showed 'b' ")
 
 
 def test_changed_code():

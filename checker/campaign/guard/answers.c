@@ -188,6 +188,16 @@ void guard_read_jar_run(struct guard *guard, struct guard_target *target, const 
     }
 }
 
+/* A line that guard has added may do nothing, and that is no gap of the scenario. */
+void guard_read_aimed_run(struct guard *guard, struct guard_target *target, const command_answer *run)
+{
+    count_sightings(guard, target, run);
+    target->runs++;
+    target->aimed_runs++;
+    target->has_checked |= answer_has_checked(run);
+    guard_keep_gaps(guard, target, &(struct check_outcome){.gaps[GAP_UNKNOWN] = run->outcome.gaps[GAP_UNKNOWN]});
+}
+
 /* ---- the kinds of job ---- */
 
 static const char *name_of(const struct guard_target *target)

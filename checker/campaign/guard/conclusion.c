@@ -175,10 +175,10 @@ static bool add_changes(struct guard *guard)
     return lost > 0;
 }
 
-/* Any edit of a jar may reorder its threads, so there only a measure counts. */
+/* Any edit of a jar may reorder its threads, so beside twins only a measure counts. */
 static bool shows_change(const struct guard *guard, const struct comparison *comparison)
 {
-    bool shows = guard->jars == NULL && comparison->behaviour == BEHAVIOUR_DIFFERENT;
+    bool shows = (guard->jars == NULL || guard->jars->twins == 0) && comparison->behaviour == BEHAVIOUR_DIFFERENT;
     for (guint i = 0; guard->jars != NULL && i < comparison->scenario_count; i++) {
         const GArray *differences = comparison->scenarios[i].differences;
         for (guint k = 0; differences != NULL && k < differences->len; k++) {

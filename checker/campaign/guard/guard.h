@@ -259,6 +259,7 @@ void guard_read_answer(struct guard *guard, struct guard_target *target, const s
 
 /* Counts a run of the new jar, and keeps its gaps.  Its failures are for suspects.c. */
 void guard_read_jar_run(struct guard *guard, struct guard_target *target, const command_answer *run);
+void guard_read_aimed_run(struct guard *guard, struct guard_target *target, const command_answer *run);
 
 /* Notes that the job was to write the file of a failure, and did not. */
 void guard_lose_file(struct guard *guard, const struct child *job);

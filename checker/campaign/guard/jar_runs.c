@@ -14,6 +14,7 @@
 enum jar_note {
     JAR_UNFIT_HOOK,
     JAR_EXPECTS_VIOLATION,
+    JAR_WAS_HELD,
     JAR_LINE_RAN,
     JAR_LINE_HELD,
     JAR_SYMPTOM, /* The text is its signature, and the value its class. */
@@ -53,6 +54,11 @@ static void note_run(const struct scenario *scenario, const struct record *recor
             answer_write_note(out, JAR_UNFIT_HOOK, text, 0);
         }
     }
+    bool was_held = false;
+    for (guint i = 0; i < record->observations->len; i++) {
+        was_held |= record_observation_at(record, i)->type == OBSERVE_THREAD_HELD;
+    }
+    answer_write_note(out, JAR_WAS_HELD, NULL, was_held);
     g_autoptr(GHashTable) kinds = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     for (guint i = 0; i < record->operations->len; i++) {
         const struct operation_row *row = record_operation_at(record, i);
@@ -212,6 +218,7 @@ static void read_notes(const struct guard_jars *jars, const command_answer *answ
             g_array_prepend_val(runs->symptoms[side], storm);
             runs->errors[side] = NULL;
         }
+        runs->was_held[side] |= note->kind == JAR_WAS_HELD && note->value != 0;
         runs->is_too_long |= note->kind == JAR_TOO_LONG;
         runs->parting_ns += note->kind == JAR_PARTING ? note->value : 0;
         runs->cpu_seconds += note->kind == JAR_CPU_US ? (double)note->value / 1e6 : 0;

@@ -25,18 +25,19 @@ struct jar_search {
 
 /* ---- the tasks ---- */
 
-/* A written scenario runs as it is, with both jars in step, and with holds, in turns.  The library's get no holds,
- * because a short run is cheaper. */
+/* A written scenario runs as it is, with both jars in step, and with holds, in turns.  The library's get no holds
+ * beside short runs, which are cheaper. */
 static void aim_task(struct guard *guard, struct jar_task *task)
 {
     const struct guard_target *target = task->trial.target;
     uint64_t turn = task->trial.seed - guard->seed;
     bool is_twin = turn % (target->path == NULL ? TWIN_EVERY : 4) == 1;
-    bool has_holds = !target->is_of_library && turn % 4 > 1;
+    bool is_secondary = target->is_of_library && guard_sum(guard, PART_DRAWN).scenarios > 0;
+    bool has_holds = !is_secondary && turn % 4 > 1;
     task->trial.is_aimed = target->path == NULL || (target->text != NULL && (is_twin || has_holds));
     task->trial.aim = aiming_draw(&guard->jars->aiming, is_twin);
     /* The base's failures show what was mended. */
-    bool seeks_mended = turn % (target->path == NULL ? 2 * TWIN_EVERY : 4) == 2 && !target->is_of_library;
+    bool seeks_mended = turn % (target->path == NULL ? 2 * TWIN_EVERY : 4) == 2 && !is_secondary;
     seeks_mended |= jars_are_upgrade(guard->jars) && target->is_of_library && (turn == 0 || target->is_reproduction);
     task->sides = is_twin || seeks_mended ? BOTH_SIDES : 1U << CHANGED;
 }
@@ -79,7 +80,7 @@ static void work(void *self, const struct campaign_task *task, GString *answer)
 
 /* ---- their results ---- */
 
-/* Returns the run as a failure with its command.  The scenario of an aimed trial goes to a file, which `written` names. */
+/* Returns the run as a failure with its command.  An aimed trial gets a file, which `written` names. */
 static struct guard_failure *run_of(struct guard *guard, const struct trial *trial, guint side,
                                     struct guard_target *written)
 {
@@ -135,6 +136,7 @@ static void skip_seed(struct guard *guard, const struct trial *trial, const char
                         error == NULL ? "takes too long with a jar" : "needs zksim's own server");
         }
     } else if (trial->is_aimed) {
+        target->is_finished |= target->runs == 0 && ++target->skipped >= SKIPS_MOST;
         outcome_gap(&guard->outcome, GAP_LEFT_OUT, STATUS_AS_EXPECTED, "an aimed run has no result: %s", error);
     } else if (!target->is_finished) {
         target->is_finished = true;
@@ -154,15 +156,12 @@ static void take_error(struct jar_search *search, const struct jar_task *task, c
     }
 }
 
-/* A line that guard has added may do nothing, and that is no gap of the scenario. */
 static void count_search_run(struct guard *guard, const struct trial *trial, const struct jar_runs *runs)
 {
     struct guard_target *target = trial->target;
     const command_answer *run = runs->answers[CHANGED];
     if (trial->is_aimed) {
-        target->runs++;
-        target->aimed_runs++;
-        target->has_checked |= answer_has_checked(run);
+        guard_read_aimed_run(guard, target, run);
     } else {
         policies_move(run->policies, guard->policies);
         guard_read_jar_run(guard, target, run);

@@ -76,6 +76,7 @@ struct jar_runs {
     const char *errors[SIDE_COUNT]; /* says why that jar has no result, or is NULL */
     bool is_refused;                /* The scenario does not suit one of them. */
     bool is_too_long;
+    bool was_held[SIDE_COUNT];
     int64_t parting_ns; /* Until then both jars were in step. */
     double cpu_seconds;
 };
@@ -91,7 +92,12 @@ struct symptom_counts {
     GPtrArray *kinds; /* holds struct symptom_count, in the order in which they came */
 };
 
-enum suspect_state { SUSPECT_OPEN, SUSPECT_CONFIRMED, SUSPECT_DISMISSED };
+enum suspect_state {
+    SUSPECT_OPEN,
+    SUSPECT_CONFIRMED,
+    SUSPECT_DISMISSED,
+    SUSPECT_UNFAIR, /* The other jar was seldom held or could not run, so the counts prove nothing. */
+};
 
 enum jar_difference { JARS_BROKE, JARS_CHANGED, JARS_LOGGED, JARS_MENDED, JARS_UNDECIDED, JARS_NO_NEWS };
 
@@ -105,7 +111,8 @@ struct suspect {
     GArray *reached;              /* struct line_use: the changed lines that ran whenever it showed */
     struct symptom_counts counts; /* of the fresh seeds; its own symptom is the first */
     unsigned sightings, asked, cost;
-    bool awaits_other; /* The other jar is catching up. */
+    unsigned held_runs[SIDE_COUNT], void_runs[SIDE_COUNT]; /* The second have no result. */
+    bool awaits_other;                                     /* The other jar is catching up. */
 
     /* These are set at the end, if it is news. */
     struct guard_failure *run;

@@ -41,7 +41,6 @@ struct shard_sum {
     GPtrArray *policies;
     GArray *places;
     struct changed_sum exercised; /* Its `missed` is NULL if nothing was measured. */
-    unsigned lines_held, undecided;
     bool has_jars;
     struct part_sum parts[PART_COMPARE];
     double part_seconds[PART_COMPARE], cpu_seconds, seconds;
@@ -58,5 +57,8 @@ const struct guard_shard *shard_sum_add(struct shard_sum *sum, const char *line,
 
 /* `missing` names the shards that are missing, or is NULL. */
 void shard_sum_conclude(struct shard_sum *sum, const char *missing);
+
+/* Returns the signature of the first difference with that result in a new string, or NULL. */
+char *shard_sum_first(const struct shard_sum *sum, const char *result);
 
 #endif

@@ -306,7 +306,7 @@ static void sum_places(struct shard_sum *sum)
         code->lines_run += place->runs > 0;
         code->branches += due;
         code->branches_run += taken;
-        sum->lines_held += place->holds > 0;
+        sum->exercised.lines_held += place->holds > 0;
         if (place->runs == 0 && open != NULL && g_str_equal(open->file, place->file) &&
             (sum->has_jars ? g_str_equal(open->text, place->text) : place->line == open->last + 1)) {
             open->first = MIN(open->first, place->line);
@@ -341,15 +341,26 @@ static gint compare_numbers(gconstpointer a, gconstpointer b)
     return ((*left)->number > (*right)->number) - ((*left)->number < (*right)->number);
 }
 
+char *shard_sum_first(const struct shard_sum *sum, const char *result)
+{
+    for (guint i = 0; i < sum->differences->len; i++) {
+        struct bytes difference = g_array_index(sum->differences, struct bytes, i);
+        struct json_item failure = {0};
+        if (says(difference, "result", result)) {
+            return json_next(json_member(difference, "failures"), &failure)
+                       ? json_text_or_empty(failure.value, "signature")
+                       : g_strdup("");
+        }
+    }
+    return NULL;
+}
+
 void shard_sum_conclude(struct shard_sum *sum, const char *missing)
 {
     g_autoptr(GHashTable) failures = g_hash_table_new(g_str_hash, g_str_equal);
     g_ptr_array_sort(sum->shards, compare_numbers);
     for (guint i = 0; i < sum->shards->len; i++) {
         add_findings(sum, sum->shards->pdata[i]);
-    }
-    for (guint i = 0; i < sum->differences->len; i++) {
-        sum->undecided += says(g_array_index(sum->differences, struct bytes, i), "result", "undecided");
     }
     for (guint i = 0; i < sum->shards->len; i++) {
         struct guard_shard *shard = sum->shards->pdata[i];
@@ -375,7 +386,8 @@ void shard_sum_conclude(struct shard_sum *sum, const char *missing)
             worsen(sum, GUARD_NOT_EXERCISED);
         }
     }
-    if (sum->result > GUARD_INCOMPLETE && sum->outcome.failed > 0) { /* The result names the reason for the status. */
+    g_autofree char *changed = shard_sum_first(sum, "changed");
+    if (sum->result > GUARD_INCOMPLETE && (sum->outcome.failed > 0 || changed != NULL)) { /* as guard_conclude() */
         sum->result = GUARD_CHANGED;
     }
     ensure(sum->result > GUARD_INCOMPLETE || outcome_status(&sum->outcome) != STATUS_AS_EXPECTED);

@@ -17,7 +17,7 @@
 #define COST_OF_LIBRARY 3U /* One of its runs takes as long as so many short ones. */
 
 /* Runs that look alike may still differ inside a server, so one beginning must not decide alone. */
-#define HITS_OF_ONE_BEGINNING 4U
+#define HITS_OF_ONE_BEGINNING 3U
 #define SEEDS_OF_RARE_HIT 4U
 #define REDRAW_MARGIN_NS (32 * NS_PER_MS) /* is halved up to nine times */
 
@@ -195,7 +195,7 @@ enum jar_difference suspect_difference(const struct guard_jars *jars, const stru
 {
     const struct symptom *symptom = &suspect->symptom;
     bool is_alone = hits_of_other(&jars->seen, symptom, suspect->side) == 0 && !share_bug(jars, symptom->signature);
-    if (suspect->state == SUSPECT_CONFIRMED) {
+    if (suspect->state == SUSPECT_CONFIRMED && (is_alone || !is_ordinary(symptom))) {
         return suspect->side == BASE               ? JARS_MENDED
                : symptom->class == SYMPTOM_FAILURE ? JARS_BROKE
                : symptom->class == SYMPTOM_CHECKED ? JARS_LOGGED
@@ -297,11 +297,15 @@ static void look_for_news(struct guard_jars *jars, const struct jar_task *task, 
     for (guint side = 0; side < SIDE_COUNT; side++) {
         const struct symptom *news = main_news(jars, side, runs);
         /* After a bug of both jars, anything may follow.  Other drawn runs will lack that bug. */
-        if (task->trial.target->path == NULL && symptoms_have_failure(runs->symptoms[other_side(side)])) {
+        bool is_alone = news != NULL && hits_of_other(&jars->seen, news, side) == 0;
+        bool recurs = is_alone && count_of(&jars->seen, news)->hits[side] > 2; /* A repeated seed has two hits. */
+        if (task->trial.target->path == NULL && symptoms_have_failure(runs->symptoms[other_side(side)]) && !recurs) {
             continue;
         }
         if (news != NULL && task->sides == BOTH_SIDES) {
-            add_sighting(open_suspect(jars, side, news, &task->trial, runs->uses), &task->trial, runs->parting_ns);
+            bool may_keep = is_alone && news->class != SYMPTOM_TWIN;
+            add_sighting(open_suspect(jars, side, news, &task->trial, runs->uses), &task->trial,
+                         may_keep ? runs->parting_ns : 0);
         } else if (news != NULL && side == CHANGED) {
             /* What has often proved to be of both jars is seldom worth two more runs. */
             const struct symptom_count *count = count_of(&jars->seen, news);
@@ -400,8 +404,9 @@ static void keep_common(GArray *reached, const GArray *also)
     g_array_set_size(reached, kept);
 }
 
-/* Most suspects never show again, so the other jar runs their seeds only when that can decide something. */
-static void take_own_run(struct suspect *suspect, const struct jar_task *task, const GArray *uses, bool is_hit)
+/* Most suspects never show again, so the other jar runs their other seeds only when that can decide something. */
+static void take_own_run(struct guard_jars *jars, struct suspect *suspect, const struct jar_task *task,
+                         const GArray *uses, bool is_hit)
 {
     if (task->lead != G_MAXUINT) {
         g_array_index(suspect->leads, struct lead, task->lead).hits += is_hit;
@@ -412,7 +417,7 @@ static void take_own_run(struct suspect *suspect, const struct jar_task *task, c
     if (task->sides != BOTH_SIDES) {
         struct jar_task owed = *task;
         owed.sides ^= BOTH_SIDES;
-        g_array_append_val(suspect->owed, owed);
+        g_array_append_val(is_hit ? jars->due : suspect->owed, owed);
     }
     if (is_hit) {
         keep_common(suspect->reached, uses);
@@ -427,7 +432,17 @@ static void decide(struct guard_jars *jars, struct suspect *suspect)
     ensure(counts->runs[BASE] == counts->runs[CHANGED] && suspect->owed->len == 0);
     unsigned others = hits_of_other(counts, &suspect->symptom, suspect->side);
     suspect->awaits_other = false;
-    if (is_clearly_more(suspect, own_count(suspect), CHANCE_TO_CONFIRM)) {
+    bool is_clear = is_clearly_more(suspect, own_count(suspect), CHANCE_TO_CONFIRM);
+    guint own = suspect->side, other = other_side(own);
+    if (is_clear && (suspect->held_runs[own] > 2 * suspect->held_runs[other] + 1 ||
+                     suspect->void_runs[other] > suspect->void_runs[own])) {
+        struct trial without_hold = suspect->first;
+        without_hold.aim.options[AIM_HOLD] = 0;
+        suspect->state = SUSPECT_UNFAIR;
+        if (suspect->first.is_aimed && suspect->first.aim.options[AIM_HOLD] != 0) {
+            suspects_repeat(jars, &without_hold);
+        }
+    } else if (is_clear) {
         suspect->state = weight_of(jars, suspect->side, &suspect->symptom) > 0 ? SUSPECT_CONFIRMED : SUSPECT_DISMISSED;
     } else if (others >= HITS_TO_DISMISS && own_count(suspect)->hits[suspect->side] < TIMES_AS_OFTEN * others) {
         suspect->state = SUSPECT_DISMISSED;
@@ -451,8 +466,12 @@ void suspects_take(struct guard_jars *jars, const struct jar_task *task, const s
     }
     ensure(suspect->state == SUSPECT_OPEN);
     count_runs(&suspect->counts, runs);
+    for (guint side = 0; side < SIDE_COUNT; side++) {
+        suspect->held_runs[side] += runs->was_held[side];
+        suspect->void_runs[side] += runs->errors[side] != NULL;
+    }
     if (own != NULL) {
-        take_own_run(suspect, task, runs->uses, is_hit);
+        take_own_run(jars, suspect, task, runs->uses, is_hit);
     }
     if (suspect->awaits_other) {
         g_array_append_vals(jars->due, suspect->owed->data, suspect->owed->len);

@@ -119,7 +119,7 @@ static void add_suspects(const struct guard *guard, bool is_markdown, GString *o
 {
     static const char *const headings[JARS_NO_NEWS] = {
         "Broke:", "Changed:", "Logged only by the new jar:", "Mended:",
-        "Not decided. The new jar failed where the base did not, but too few fresh seeds ran or failed:"};
+        "Not decided. The new jar failed where the base did not, but fresh seeds did not settle it:"};
     const struct suspect *blamed = suspects_find(guard->jars, JARS_BROKE);
     g_autoptr(GString) lines = g_string_new(NULL);
     if (blamed != NULL && !add_methods(guard, "These changed methods ran whenever it failed, the rarest first:",

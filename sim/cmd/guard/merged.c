@@ -26,11 +26,9 @@ static void add_headline(const struct shard_sum *sum, const struct check_outcome
     }
     if (sum->failed->len == 0) {
         g_autofree char *gaps = headline_of_gaps(outcome);
-        g_string_append(out,
-                        sum->result == GUARD_INCOMPLETE ? "Nothing broke, but a part is missing." : "Nothing broke.");
-        if (sum->undecided > 0) {
-            g_string_append_printf(out, " No shard could decide %s.", COUNTED(sum->undecided, "difference"));
-        }
+        g_autofree char *changed = shard_sum_first(sum, "changed");
+        g_autofree char *undecided = shard_sum_first(sum, "undecided");
+        guard_add_headline(changed, undecided, sum->result == GUARD_INCOMPLETE ? ", but a part is missing." : ".", out);
         g_string_append_printf(out, "%s\n", gaps);
     }
 }
@@ -67,7 +65,7 @@ static void add_changed_code(const struct shard_sum *sum, bool is_verbose, GStri
     const struct changed_sum *code = &sum->exercised;
     g_string_append_printf(out, "\nOf the changed code, %u of %s", code->lines_run, COUNTED(code->lines, "line"));
     if (sum->has_jars) {
-        g_string_append_printf(out, " ran. Threads were held at %s.\n", COUNTED(sum->lines_held, "line"));
+        g_string_append_printf(out, " ran. Threads were held at %s.\n", COUNTED(sum->exercised.lines_held, "line"));
     } else {
         g_string_append_printf(out, " and %u of %u branches ran.\n", code->branches_run, code->branches);
     }
@@ -140,7 +138,7 @@ static void add_changed_code_json(const struct shard_sum *sum, GString *out)
     json_object(out, "changed_code");
     changed_sum_json(&sum->exercised, out);
     if (sum->has_jars) {
-        json_uint(out, "lines_held", sum->lines_held);
+        json_uint(out, "lines_held", sum->exercised.lines_held);
         json_array(out, "places");
         for (guint i = 0; i < sum->places->len; i++) {
             const struct shard_place *place = &g_array_index(sum->places, struct shard_place, i);

@@ -42,27 +42,35 @@ static bool tells_comparison(const struct guard *guard)
     return guard->failure == NULL || (guard->comparison != NULL && guard->comparison->behaviour == BEHAVIOUR_DIFFERENT);
 }
 
+void guard_add_headline(const char *changed, const char *undecided, const char *end, GString *out)
+{
+    if (changed != NULL) {
+        g_string_append_printf(out, "CHANGED: %s. ", changed);
+    }
+    if (undecided != NULL) {
+        g_string_append_printf(out, "NOT DECIDED: the new jar showed '%s' where the base did not. ", undecided);
+    }
+    g_string_append_printf(out, "Nothing %sbroke%s", undecided != NULL ? "else " : "", end);
+}
+
+static const char *first_signature(const struct guard *guard, enum jar_difference difference)
+{
+    const struct suspect *suspect = suspects_find(guard->jars, difference);
+    return suspect == NULL ? NULL : suspect->symptom.signature;
+}
+
 static char *nothing_broke(const struct guard *guard)
 {
     g_autofree char *gaps = headline_of_gaps(gaps_to_tell(guard));
-    const struct suspect *open = suspects_find(guard->jars, JARS_UNDECIDED);
-    const struct suspect *changed = suspects_find(guard->jars, JARS_CHANGED);
-    if (open != NULL || changed != NULL) {
-        GString *text = g_string_new(NULL);
-        if (changed != NULL) {
-            g_string_append_printf(text, "CHANGED: %s.%s", changed->symptom.signature, open != NULL ? " " : gaps);
-        }
-        if (open != NULL) { /* The notes have the other gaps. */
-            g_string_append_printf(text, "NOT DECIDED: the new jar showed '%s' where the base did not.",
-                                   open->symptom.signature);
-        }
-        return g_string_free(text, FALSE);
+    if (guard->targets->len == 0 && interrupt_came() == 0) {
+        return g_strconcat("Nothing was searched.", gaps, NULL);
     }
-    const char *start = interrupt_came() != 0               ? "Nothing broke until guard was interrupted."
-                        : guard->targets->len == 0          ? "Nothing was searched."
-                        : guard->result == GUARD_INCOMPLETE ? "Nothing broke, but a part is missing; see below."
-                                                            : "Nothing broke.";
-    return g_strconcat(start, gaps, NULL);
+    const char *end = interrupt_came() != 0               ? " until guard was interrupted."
+                      : guard->result == GUARD_INCOMPLETE ? ", but a part is missing; see below."
+                                                          : ".";
+    GString *text = g_string_new(NULL);
+    guard_add_headline(first_signature(guard, JARS_CHANGED), first_signature(guard, JARS_UNDECIDED), end, text);
+    return g_string_free(g_string_append(text, gaps), FALSE);
 }
 
 GPtrArray *guard_notes(const GPtrArray *own, const struct check_outcome *outcome)

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
@@ -33,7 +34,7 @@ final class Difference extends Bytecode {
     private final List<Line> former = new ArrayList<>();
 
     /** A class without line numbers has all its code in line 0. */
-    record Line(String file, String method, int number, String code) { }
+    record Line(String file, String method, int number, String code, String withVariables) { }
 
     /** As struct changed_line in sim/apache/changes.h. The counterpart may be null. */
     record Change(Line line, Line counterpart, boolean onlyFollows, Set<String> words) { }
@@ -62,7 +63,7 @@ final class Difference extends Bytecode {
             }
             String call = plain(line.method.substring(line.method.indexOf('.')));
             Line origin = former.stream().filter(one -> one.code.contains("/") && one.code.equals(line.code))
-                .findFirst().or(() -> changes.stream()
+                .min(Comparator.comparing(one -> !one.file.equals(line.file))).or(() -> changes.stream()
                     .filter(one -> one.counterpart != null && one.line.code.contains(call))
                     .map(Change::counterpart).findFirst()).orElse(null);
             return new Change(line, origin, change.onlyFollows, change.words);
@@ -116,7 +117,8 @@ final class Difference extends Bytecode {
         String owner = node.name.replaceFirst(".*/", "");
         String file = node.sourceFile != null ? node.sourceFile : owner;
         return printers.entrySet().stream().map(one -> new Line(file, owner + "." + method.name, one.getKey(),
-            NUMBERED.matcher(plain(one.getValue().getText())).replaceAll(""))).toList();
+            NUMBERED.matcher(plain(one.getValue().getText())).replaceAll(""), plain(one.getValue().getText())))
+            .toList();
     }
 
     /** Gives the length of the longest common subsequence from each pair of positions on. */
@@ -129,6 +131,12 @@ final class Difference extends Bytecode {
             }
         }
         return common;
+    }
+
+    /** The two methods have the same lines, but for the numbers in them. */
+    private static void addOtherVariables(List<Line> now, List<Line> before, Map<Integer, Boolean> follows) {
+        IntStream.range(0, now.size()).filter(i -> !now.get(i).withVariables.equals(before.get(i).withVariables))
+            .forEach(i -> follows.put(i, false));
     }
 
     /** A moved line is missing at one place and new at another, so both its ends count. */
@@ -157,10 +165,13 @@ final class Difference extends Bytecode {
                 follows.putIfAbsent(Math.min(i, now.size() - 1), true);
             }
         }
-        // Another lock, jump or variable changes no line's text, and may matter at any of them.
-        boolean hasOtherLock = method.isSynchronized != old.isSynchronized || code.indexOf("MONITORENTER") >= 0;
-        for (int line = hasOtherLock || follows.isEmpty() ? now.size() - 1 : -1; line >= 0; line--) {
-            follows.putIfAbsent(line, line > 0 || follows.containsValue(false));
+        if (follows.isEmpty()) {
+            addOtherVariables(now, before, follows);
+        }
+        // Another lock or jump may matter at any line.
+        boolean isLocated = !follows.isEmpty();
+        if (!isLocated || method.isSynchronized != old.isSynchronized || code.indexOf("MONITORENTER") >= 0) {
+            IntStream.range(0, now.size()).forEach(line -> follows.putIfAbsent(line, isLocated));
         }
         Set<String> words = new TreeSet<>();
         MEMBER.matcher(code).results().forEach(word -> words.add(word.group().toLowerCase(Locale.ROOT)));
