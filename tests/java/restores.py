@@ -36,7 +36,7 @@ def test_a_bad_snapshot_and_its_crash():
 def test_purges_and_snaps():
     """The purge keeps no log from before its oldest snapshot, and a SNAP loses its znodes."""
     needs(os.environ.get("ZKSIM_SLOW") == "2")
-    jar = edited("careless", "PurgeTxnLog.purgeOlderSnapshots skips addAll",
+    jar = edited("careless", "PurgeTxnLog$1MyFileFilter.accept skips contains",
                  "ZKDatabase.deserializeSnapshot skips deserializeSnapshot")
     name = scenario("purge.scn", *ALONE, "workload register rate=500/s read=0%", "every 500ms crash server 1 for 10ms",
                     "at 0s hold servers DataTree.setData 5ms", "run for 900ms")
