@@ -111,6 +111,7 @@ static const struct choice {
                            {1, "every 450ms $STOP server $VICTIM for 10ms", DISK},
                            {1, "at 500..1000ms $STOP servers for 10..50ms", DISK},
                            {1, "at 400..900ms disk-stall server $VICTIM 600ms", NULL},
+                           {1, "at 350..600ms disk-stall leader 800ms", "shutdown"},
                            {0, "at 200..1000ms disk-full server $VICTIM for 5..100ms", DISK}}},
     [AIM_QUORUM_FAULT] = {NULL,
                           FOR_ENSEMBLES,

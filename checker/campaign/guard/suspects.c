@@ -309,7 +309,8 @@ static void look_for_news(struct guard_jars *jars, const struct jar_task *task, 
         } else if (news != NULL && side == CHANGED) {
             /* What has often proved to be of both jars is seldom worth two more runs. */
             const struct symptom_count *count = count_of(&jars->seen, news);
-            bool is_due = news->class < SYMPTOM_ANSWER || count->hits[CHANGED] % ORDINARY_HITS == 0;
+            bool is_due = news->class >= SYMPTOM_ANSWER ? count->hits[CHANGED] % ORDINARY_HITS == 0
+                                                        : count->hits[CHANGED] > 1 || !share_bug(jars, news->signature);
             if (is_due && random_chance(&jars->aiming.random, 4, 4 + count->repeats + 2 * count->dismissals)) {
                 suspects_repeat(jars, &task->trial);
             }
