@@ -35,9 +35,6 @@ def synthetic(number, jar="new", runs=(1, 1, 1), **differences):
                                       for i, count in enumerate(runs)]}
     one["differences"] = [{"result": result, "summary": name, "command": f"repeat {name} {number}",
                            "failures": [{"signature": name}]} for name, result in differences.items()]
-    for outcome in (one["outcome"], one["shard"]["outcome"]) if 0 in runs else ():
-        outcome["gaps"].append({"kind": "nothing-to-check", "count": 1, "status": 0,
-                                "reasons": ["some changed code did not run in this shard"]})
     return one
 
 
@@ -69,7 +66,13 @@ def test_wrong_shards():
 
 def test_differences():
     shards = synthetic(1, a="undecided", b="undecided", c="mended"), synthetic(2, a="changed", c="mended")
-    found = json.loads(merge(0, *shards, form="json"))["differences"]
+    has(merge(1, *shards), "FAILED: incomplete")
+    for one in shards:
+        one["shard"]["common"]["--strict"] = False
+    whole = json.loads(merge(0, *shards, form="json"))
+    reasons = [gap["reasons"] for gap in whole["outcome"]["gaps"] if gap["kind"] == "unknown"]
+    check(reasons == [["whether the change causes 'b' is not decided"]], whole["outcome"])
+    found = whole["differences"]
     check([one["command"] for one in found] == ["repeat b 1", "repeat c 1", "repeat a 2"], found)
     has(merge(0, *shards).split("\n")[0], "CHANGED: a. NOT DECIDED: the new jar showed 'b' ")
 

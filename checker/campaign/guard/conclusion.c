@@ -145,7 +145,8 @@ static bool add_changed_code(struct guard *guard)
     guard->exercised = guard->jars != NULL ? guard_jars_sum(guard) : changed_code_sum(guard->changed);
     guint missed = guard->exercised.missed->len;
     if (missed > 0 && guard->shards > 1) { /* Another shard may have run it, so `merge` judges that. */
-        outcome_gap(&guard->outcome, GAP_NOTHING_TO_CHECK, STATUS_AS_EXPECTED, GUARD_SHARD_MISSES);
+        outcome_gap(&guard->provisional, GAP_NOTHING_TO_CHECK, STATUS_AS_EXPECTED,
+                    "some changed code did not run in this shard");
         return false;
     }
     if (missed > 0) {
@@ -188,6 +189,13 @@ static bool shows_change(const struct guard *guard, const struct comparison *com
     return shows;
 }
 
+static void add_provisional(const struct guard *guard, struct check_outcome *outcome, struct check_outcome *before)
+{
+    outcome_add(before, outcome);
+    before->failure = g_strdup(outcome->failure);
+    outcome_add_gaps(outcome, &guard->provisional, NULL, STATUS_AS_EXPECTED);
+}
+
 void guard_conclude(struct guard *guard)
 {
     if (lost_reason() != NULL) {
@@ -215,6 +223,8 @@ void guard_conclude(struct guard *guard)
         is_incomplete |= comparison->outcome.failed == 0 && outcome_status(&comparison->outcome) != STATUS_AS_EXPECTED;
         has_changed |= shows_change(guard, comparison);
     }
+    add_provisional(guard, &guard->outcome, &guard->outcome_to_merge);
+    add_provisional(guard, &guard->unusual, &guard->unusual_to_merge);
     /* The result names the reason for the status. */
     guard->result = guard->failure != NULL                        ? GUARD_BROKE
                     : is_incomplete                               ? GUARD_INCOMPLETE

@@ -34,6 +34,9 @@ void guard_clear(struct guard *guard)
     outcome_clear(&guard->outcome);
     outcome_clear(&guard->usual);
     outcome_clear(&guard->unusual);
+    outcome_clear(&guard->provisional);
+    outcome_clear(&guard->outcome_to_merge);
+    outcome_clear(&guard->unusual_to_merge);
     guard_jars_free(guard->jars);
     guard_failure_free(guard->failure);
     g_strfreev(guard->order.scenarios);

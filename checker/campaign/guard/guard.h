@@ -122,7 +122,7 @@ enum guard_result { GUARD_BROKE, GUARD_INCOMPLETE, GUARD_NOT_EXERCISED, GUARD_NO
 extern const char *const guard_result_names[GUARD_CHANGED + 1];
 
 #define GUARD_SHARD_SEEDS UINT64_C(1000000000) /* lie between the first seeds of two shards */
-#define GUARD_SHARD_MISSES "some changed code did not run in this shard"
+#define GUARD_UNDECIDED "whether the change causes '%s' is not decided"
 
 struct guard_jars;
 
@@ -159,6 +159,9 @@ struct guard {
     GPtrArray *notes;             /* say what was left out */
     struct check_outcome usual;   /* has the gaps of the library's scenarios; `outcome` gets them last */
     struct check_outcome unusual; /* has the other gaps of the search */
+
+    /* Another shard may close the provisional gaps.  So `merge` gets `outcome` and `unusual` without them. */
+    struct check_outcome provisional, outcome_to_merge, unusual_to_merge;
     struct guard_failure *failure;
     struct compare_order order;
     struct comparison *comparison;

@@ -43,7 +43,10 @@ void guard_shard_json(const struct guard *guard, const char *failure, const char
     json_string(out, "subject", guard->failure == NULL ? NULL : guard_subject(guard->failure));
     json_string(out, "failure", failure);
     json_string(out, "comparison", comparison);
-    outcome_json(out, &guard->unusual);
+    outcome_json(out, &guard->outcome_to_merge);
+    json_object(out, "unusual");
+    outcome_json(out, &guard->unusual_to_merge);
+    json_object_end(out);
     if (guard->jars == NULL && guard->exercised.missed != NULL) {
         changed_code_json(guard->changed, out);
     }

@@ -130,8 +130,9 @@ static bool read_shard(struct guard_shard *shard)
     }
     return says(shard->json, "result", guard_result_names[shard->result]) && shard->number >= 1 &&
            shard->number <= shard->count && shard->count <= SHARDS_MAX &&
-           json_is_object(json_member(shard->own, "common")) && outcome_from_json(shard->json, &shard->outcome) &&
-           outcome_from_json(shard->own, &shard->unusual) && shard->outcome.failed <= UINT32_MAX &&
+           json_is_object(json_member(shard->own, "common")) && outcome_from_json(shard->own, &shard->outcome) &&
+           outcome_from_json(json_member(shard->own, "unusual"), &shard->unusual) &&
+           shard->outcome.failed <= UINT32_MAX &&
            (shard->result > GUARD_INCOMPLETE || outcome_status(&shard->outcome) != STATUS_AS_EXPECTED);
 }
 
@@ -256,40 +257,6 @@ static void add_work(struct shard_sum *sum, struct bytes json)
     sum->seconds = MAX(sum->seconds, seconds_in(json, "seconds"));
 }
 
-/* Removes the reasons with these words.  The last one stays if the gaps cost a status, or if it stands for others. */
-static void close_gaps(struct gaps *gaps, const char *words)
-{
-    for (char **reason = gaps->reasons; *reason != NULL;) {
-        bool may_go =
-            gaps->reasons[1] != NULL ? gaps->count > 1 : gaps->count == 1 && gaps->status == STATUS_AS_EXPECTED;
-        if (may_go && strstr(*reason, words) != NULL) {
-            g_free(*reason);
-            memmove(reason, reason + 1, g_strv_length(reason + 1) * sizeof *reason + sizeof *reason);
-            gaps->count--;
-        } else {
-            reason++;
-        }
-    }
-}
-
-/* Leaves out the gaps that other shards have closed. */
-static void add_outcome(const struct shard_sum *sum, struct check_outcome *all, struct check_outcome *own)
-{
-    if (sum->places->len > 0) {
-        close_gaps(&own->gaps[GAP_NOTHING_TO_CHECK], GUARD_SHARD_MISSES);
-    }
-    for (guint i = 0; i < sum->differences->len; i++) {
-        struct bytes difference = g_array_index(sum->differences, struct bytes, i);
-        for (struct json_item item = {0};
-             confirms(difference) && json_next(json_member(difference, "failures"), &item);) {
-            g_autofree char *signature = json_text_or_empty(item.value, "signature");
-            g_autofree char *words = g_strdup_printf("'%s' is not decided", signature);
-            close_gaps(&own->gaps[GAP_UNKNOWN], words);
-        }
-    }
-    outcome_add(all, own);
-}
-
 static void sum_places(struct shard_sum *sum)
 {
     struct changed_sum *code = &sum->exercised;
@@ -341,18 +308,35 @@ static gint compare_numbers(gconstpointer a, gconstpointer b)
     return ((*left)->number > (*right)->number) - ((*left)->number < (*right)->number);
 }
 
+static char *signature_of(struct bytes difference)
+{
+    struct json_item failure = {0};
+    return json_next(json_member(difference, "failures"), &failure) ? json_text_or_empty(failure.value, "signature")
+                                                                    : g_strdup("");
+}
+
 char *shard_sum_first(const struct shard_sum *sum, const char *result)
 {
     for (guint i = 0; i < sum->differences->len; i++) {
         struct bytes difference = g_array_index(sum->differences, struct bytes, i);
-        struct json_item failure = {0};
         if (says(difference, "result", result)) {
-            return json_next(json_member(difference, "failures"), &failure)
-                       ? json_text_or_empty(failure.value, "signature")
-                       : g_strdup("");
+            return signature_of(difference);
         }
     }
     return NULL;
+}
+
+static void add_undecided(struct shard_sum *sum, bool is_strict)
+{
+    for (guint i = 0; i < sum->differences->len; i++) {
+        struct bytes difference = g_array_index(sum->differences, struct bytes, i);
+        if (says(difference, "result", "undecided")) {
+            g_autofree char *signature = signature_of(difference);
+            g_autofree char *reason = g_strdup_printf(GUARD_UNDECIDED, signature);
+            add_gap(sum, GAP_UNKNOWN, is_strict, reason);
+            worsen(sum, is_strict ? GUARD_INCOMPLETE : GUARD_SAME);
+        }
+    }
 }
 
 void shard_sum_conclude(struct shard_sum *sum, const char *missing)
@@ -365,8 +349,8 @@ void shard_sum_conclude(struct shard_sum *sum, const char *missing)
     for (guint i = 0; i < sum->shards->len; i++) {
         struct guard_shard *shard = sum->shards->pdata[i];
         add_work(sum, shard->json);
-        add_outcome(sum, &sum->outcome, &shard->outcome);
-        add_outcome(sum, &sum->unusual, &shard->unusual);
+        outcome_add(&sum->outcome, &shard->outcome);
+        outcome_add(&sum->unusual, &shard->unusual);
         if (shard->outcome.failure != NULL && g_hash_table_add(failures, shard->outcome.failure)) {
             outcome_fail(&sum->outcome, "%s", shard->outcome.failure);
         }
@@ -377,12 +361,16 @@ void shard_sum_conclude(struct shard_sum *sum, const char *missing)
         worsen(sum, GUARD_INCOMPLETE);
     }
     const struct guard_shard *first = sum->shards->pdata[0];
+    bool is_strict = json_get_bool(json_member(first->own, "common"), "--strict");
+    if (first->count > 1) { /* An only shard has judged everything itself. */
+        add_undecided(sum, is_strict);
+    }
     if (sum->places->len > 0 && sum->result != GUARD_BROKE) { /* A shard that broke does not say what ran. */
         sum_places(sum);
         guint missed = sum->exercised.missed->len;
         if (missed > 0 && first->count > 1) {
             g_autofree char *reason = g_strdup_printf("changed code never ran in %s", COUNTED(missed, "place"));
-            add_gap(sum, GAP_NOTHING_TO_CHECK, json_get_bool(json_member(first->own, "common"), "--strict"), reason);
+            add_gap(sum, GAP_NOTHING_TO_CHECK, is_strict, reason);
             worsen(sum, GUARD_NOT_EXERCISED);
         }
     }
