@@ -24,7 +24,7 @@ enum jvm_input {
     JVM_TREE, /* the result has the last zxid, the number of watches, and the tree as in a SNAP; none: it has no tree now */
     JVM_STALL, /* the results say why nothing happens (stalls.c); none: a timer is under way */
     /* steps, whose result has the next deadline in ms, and 1 if a thread waits for JVM_TASK plus 2 if one is held */
-    JVM_BOOT, /* subject: JVM_BOOT_*; rest: the path, places, properties, servers {id, name}, files {name, bytes, size} */
+    JVM_BOOT, /* subject: JVM_BOOT_*; rest: path, places, properties, servers {id, name}, files {name, bytes, size} */
     JVM_ACCEPTED, /* subject, also of the next three: the connection; rest: the other's address, the port */
     JVM_CONNECTED,
     JVM_RECEIVED,

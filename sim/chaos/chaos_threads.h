@@ -1,6 +1,7 @@
 /* chaos_threads.h -- Chaos holds the threads of Apache's server.
  *
- * The places are a fixed list, so that a seed plans the same for each jar.  Holds at those that a jar lacks are left out.
+ * The places are a fixed list, so that a seed plans the same for each jar.
+ * Holds at those that a jar lacks are left out.
  */
 #ifndef SIM_CHAOS_CHAOS_THREADS_H
 #define SIM_CHAOS_CHAOS_THREADS_H

@@ -136,8 +136,9 @@ static bool stands(const struct standing *standing, path_id path, bool recursive
     return false;
 }
 
-/* From 3.9 on, a removal leaves the other kinds alone.  In 3.8 it may take half of a standing watch away (tree/watch.h),
- * and checkWatches removes only in the client's library.  After those nothing has to be told, and all may be. */
+/* From 3.9 on, a removal leaves the other kinds alone.  In 3.8 it may take half of a standing watch away
+ * (tree/watch.h), and checkWatches removes only in the client's library.  After those nothing has to be told, and all
+ * may be. */
 static void note_removal(struct standing *standing, const struct operation_row *row, path_id path, zxid_t zxid)
 {
     int32_t type = standing->removes_by_kind ? row->flags : WATCHER_ANY;

@@ -1,4 +1,5 @@
-/* durable-server-state, of Apache's server: what it could restart from gives its live state.  Its JVM has tried that. */
+/* durable-server-state, of Apache's server: what it could restart from gives its live state.
+ * Its JVM has tried that. */
 #include "checker/passes/servers/restores.h"
 
 #include <inttypes.h>
