@@ -22,6 +22,7 @@ enum apache_activity {
     APACHE_BUSY,    /* a thread is held, delayed or at the disk, or the server starts or ends a role */
     APACHE_RESTING, /* only a message or a timer can wake a thread */
     APACHE_DEADLOCKED,
+    APACHE_MISANSWERED, /* it has sent an answer that was not due */
 };
 
 struct apache_waits {

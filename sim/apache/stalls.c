@@ -4,6 +4,7 @@
 #include "protocol/wire/packet.h"
 #include "sim/apache/apache.h"
 #include "sim/record/remark.h"
+#include "sim/record/step_check.h"
 #include "sim/world/role.h"
 #include "sim/world/world_apache.h"
 
@@ -98,6 +99,15 @@ static bool notice_deadlock(struct world *world, uint32_t server)
     return true;
 }
 
+static void notice_answer(struct world *world, uint32_t server)
+{
+    struct jvm_item result;
+    if (ask(world, server, &result)) {
+        observe(world, server, (struct observation){OBSERVE_MISSTEP, .misstep = {STEP_CHECK_ANSWER_ORDER}},
+                result.text);
+    }
+}
+
 static bool notice_request(struct world *world, uint32_t server)
 {
     struct node_set servers = {{0}};
@@ -132,7 +142,10 @@ void apache_notice_stalls(struct world *world)
             continue;
         }
         struct apache_waits *waits = apache_waits(world->nodes[i].node);
-        if (waits->activity == APACHE_DEADLOCKED && !waits->has_recorded_deadlock) {
+        if (waits->activity == APACHE_MISANSWERED) {
+            waits->activity = APACHE_BUSY;
+            notice_answer(world, i);
+        } else if (waits->activity == APACHE_DEADLOCKED && !waits->has_recorded_deadlock) {
             waits->has_recorded_deadlock = notice_deadlock(world, i);
         } else if (waits->request > waits->recorded_request && rests(&world->nodes[i]) && notice_request(world, i)) {
             waits->recorded_request = waits->request;

@@ -38,7 +38,8 @@
     X(STEP_CHECK_ACK, "a server acknowledges only what is on its disk")                                                \
     X(STEP_CHECK_ACK_KEPT, "what a server has acknowledged survives a crash")                                          \
     X(STEP_CHECK_RESUME, "a server resumes a session that lives, and none that ended before its client came")          \
-    X(STEP_CHECK_MOVED, "a server refuses a write as SESSIONMOVED only if the session may be elsewhere")
+    X(STEP_CHECK_MOVED, "a server refuses a write as SESSIONMOVED only if the session may be elsewhere")               \
+    X(STEP_CHECK_ANSWER_ORDER, "a server answers each request of a connection at most once, and in their order")
 
 #define MEMBER(step_check, ...) step_check,
 enum step_check { STEP_CHECK_NONE, STEP_CHECKS(MEMBER) STEP_CHECK_COUNT };

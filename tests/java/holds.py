@@ -30,8 +30,11 @@ def planted():
 
 
 def test_a_race_shows_only_with_a_hold():
+    overtaken = scenario("servers 3", "script client 1 pipelined: create /a 1, at 1s get /a, set /a 2", "run for 2s",
+                         "at 0s hold servers DataTree.getData 50ms", "expect violated fifo-client-order",
+                         name="overtaken.scn")
     call(0, "sweep", scenario(*RACE), scenario(*RACE, HOLD, "expect violated no-lost-watch", name="held.scn"),
-         planted(), "--seeds=1..3", "-j1")
+         overtaken, planted(), "--seeds=1..3", "-j1")
 
 
 def test_a_stall_that_outlasts_a_hold_is_found():

@@ -6,7 +6,7 @@ import re
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import check, run_tests
+from harness import IS_SLOWEST, check, needs, run_tests
 from programs import FOLDER, call, has
 from server_jar import JAR, edited
 
@@ -21,6 +21,8 @@ SCENARIOS = {
     "watch": ("servers 1", "clients 1", "workload watchers rate=200/s keys=1"),
     "asleep": ("servers 3", "clients 1", "workload register rate=30/s",
                "at 0s hold servers CommitProcessor.endOfIteration 20ms chance 50% depth 6"),
+    "reconfig": ("servers 3", "clients 1", "set spares 1", "set reconfigEnabled 1", "set skipACL 1", "set fsync quick",
+                 "workload reconfig rate=30/s read=0%"),
     "slow": ("servers 3", "clients 2", "set requestThrottleLimit 1", "workload register rate=40/s read=0%",
              "at 600ms hold servers FinalRequestProcessor.processRequest 50ms for 150ms",
              "at 900ms pause followers for 150ms", "at 1200ms partition leader | followers for 150ms"),
@@ -56,6 +58,11 @@ def test_the_installed_jar_stalls_only_by_its_known_bug():
     text = call(1, "sweep", *names, f"--apache={JAR}", "--seeds=1..1", "-j1")
     has(text, "request-stalled (queued for CommitProcessor.run) [known: zk-4537]", "5 runs, 1 not as expected")
     has(text, "FAILED asleep.scn")
+
+
+def test_a_reconfiguration_may_wait_for_the_election_port():
+    needs(IS_SLOWEST)
+    call(0, "sweep", scenario("reconfig"), f"--apache={JAR}", "--seeds=4..13", "-j1")
 
 
 run_tests(globals())

@@ -73,6 +73,16 @@ static void report_early_ack(struct history *history, guint index)
     }
 }
 
+static void report_undue_answer(struct history *history, guint index)
+{
+    struct report *report = &history->reports[GUARANTEE_FIFO_CLIENT_ORDER];
+    report->checked++;
+    if (report_violation(report, "answer-out-of-order")) {
+        finding_summary(report->finding, "A server sent an answer that was not due.");
+        explain(report->finding, history, index);
+    }
+}
+
 static bool was_damaged(const struct history *history, const struct observation_row *row)
 {
     for (guint i = 0; i < history->record->faults->len; i++) {
@@ -121,6 +131,8 @@ void pass_step_checks(struct history *history)
             report_early_ack(history, i);
         } else if (step_check == STEP_CHECK_ACK_KEPT) {
             report_loss(history, i);
+        } else if (step_check == STEP_CHECK_ANSWER_ORDER) {
+            report_undue_answer(history, i);
         } else if (step_check > STEP_CHECK_NONE && step_check < STEP_CHECK_COUNT) {
             report_failure(history, i);
         }

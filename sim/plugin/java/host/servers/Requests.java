@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Queue;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import zksim.runtime.Connection;
 
@@ -11,6 +12,8 @@ import zksim.runtime.Connection;
 final class Requests {
     private static final int PING = 11;
     private static final int CREATE_SESSION = -10;
+    private static final int SASL = 102;
+    private static final int NOT_READ_ONLY = -119;
 
     private final int id;
     private final Connection connection;
@@ -21,9 +24,12 @@ final class Requests {
     /** `number` counts the requests of all connections. `end` is a position in the stream. */
     record Open(long number, int connection, int xid, int opcode, long end) { }
 
-    /** Cuts a stream into frames, and keeps the length and the first two numbers of each. */
+    /** An answer that was not due. `overtaken` is the last request that it passed, or null if nobody asked for it. */
+    record Undue(int xid, Open overtaken) { }
+
+    /** Cuts a stream into frames, and keeps the length and the header of each. */
     private static final class Frames {
-        private final ByteBuffer head = ByteBuffer.allocate(3 * Integer.BYTES);
+        private final ByteBuffer head = ByteBuffer.allocate(3 * Integer.BYTES + Long.BYTES);
         private long start;
         private long position;
 
@@ -57,6 +63,12 @@ final class Requests {
         int opcode() {
             return start == 0 ? CREATE_SESSION : head.getInt(2 * Integer.BYTES);
         }
+
+        /** Apache refuses some requests before it queues them. Only a read-only server names a zxid then. */
+        boolean isEarlyRefusal() {
+            int error = head.getInt(2 * Integer.BYTES + Long.BYTES);
+            return error == NOT_READ_ONLY || error != 0 && head.getLong(2 * Integer.BYTES) <= 0;
+        }
     }
 
     Requests(int id, Connection connection) {
@@ -72,13 +84,23 @@ final class Requests {
         });
     }
 
-    void send(byte[] bytes) {
+    /** Only positive xids have an order. The others belong to events, and to what a library sends by itself. */
+    void send(byte[] bytes, Consumer<Undue> undue) {
         out.take(bytes, () -> {
+            Open overtaken = null;
             for (Iterator<Open> requests = open.iterator(); requests.hasNext();) {
-                if (requests.next().xid == out.xid()) {
+                Open request = requests.next();
+                if (request.xid == out.xid()) {
                     requests.remove();
+                    if (overtaken != null && request.xid > 0 && request.opcode != SASL && !out.isEarlyRefusal()) {
+                        undue.accept(new Undue(request.xid, overtaken));
+                    }
                     return;
                 }
+                overtaken = request.xid > 0 ? request : overtaken;
+            }
+            if (out.xid() > 0) {
+                undue.accept(new Undue(out.xid(), null));
             }
         });
     }

@@ -14,12 +14,14 @@ import zksim.host.servers.Wire.Output;
 import zksim.runtime.Connection;
 import zksim.runtime.Task;
 
-/** Tells sim/apache/stalls.c what a server waits for between two steps. It changes nothing in the server. */
+/** Tells sim/apache/stalls.c what a server waits for, and which answer was not due. It changes nothing there. */
 final class Stalls {
     /** A timed wait below one of these classes may lead to an answer. Other threads only tick, or idle in a pool. */
     private static final Pattern ANSWERING = Pattern.compile("Processor|Throttler|WorkerService|Learner|QuorumPeer$");
     /** The tick of the thread QuorumPeer. */
     private static final String LEADERS_TICK = "Leader.lead";
+    /** A reconfiguration waits for this thread's end, while that may wait for a peer's first message. */
+    private static final String ELECTION_LISTENER = "QuorumCnxManager$Listener";
     /** The fields from which threads take requests. They only explain a stall, so a jar may lack them. */
     private static final List<String> QUEUES = List.of("submittedRequests", "queuedRequests", "committedRequests");
 
@@ -29,9 +31,12 @@ final class Stalls {
     private long requestCount;
     /** The ZooKeeperServer of its latest role. */
     private Object role;
+    private long requestsBeforeRole;
+    /** The first one that describe() has not yet told. */
+    private Requests.Undue undue;
 
     /** As enum apache_activity. */
-    private enum Activity { BUSY, RESTING, DEADLOCKED }
+    private enum Activity { BUSY, RESTING, DEADLOCKED, MISANSWERED }
 
     Stalls(Server server) {
         this.server = server;
@@ -40,6 +45,7 @@ final class Stalls {
     void beginRole(Object started) throws ReflectiveOperationException {
         Fields.get(started, "state"); // so the hook does not fit a jar without it
         role = started;
+        requestsBeforeRole = requestCount;
     }
 
     void acceptClient(int id, Connection connection) {
@@ -54,7 +60,15 @@ final class Stalls {
 
     void send(int id, byte[] bytes) {
         if (clients.containsKey(id)) {
-            clients.get(id).send(bytes);
+            clients.get(id).send(bytes, this::noteUndue);
+        }
+    }
+
+    /** A role that ends drops requests, and may still answer later ones. */
+    private void noteUndue(Requests.Undue answer) {
+        Requests.Open overtaken = answer.overtaken();
+        if (undue == null && (overtaken == null || isRunning() && overtaken.number() > requestsBeforeRole)) {
+            undue = answer;
         }
     }
 
@@ -64,7 +78,8 @@ final class Stalls {
 
     /** This runs after each step, so it reads no stack. */
     void endStep() {
-        Activity activity = !findCycle().isEmpty() ? Activity.DEADLOCKED : rests() ? Activity.RESTING : Activity.BUSY;
+        Activity activity = undue != null ? Activity.MISANSWERED
+            : !findCycle().isEmpty() ? Activity.DEADLOCKED : rests() ? Activity.RESTING : Activity.BUSY;
         Requests.Open request = activity == Activity.RESTING ? oldest() : null;
         server.say(Output.WAITS, activity.ordinal(), request == null ? 0 : request.number(), "", Wire.NOTHING);
     }
@@ -86,6 +101,10 @@ final class Stalls {
                 return false;
             }
         }
+        return isRunning();
+    }
+
+    private boolean isRunning() {
         return "RUNNING".equals(String.valueOf(fieldOf(role, "state")));
     }
 
@@ -109,15 +128,28 @@ final class Stalls {
     /** Answers the request STALL. */
     void describe() {
         List<Task> cycle = findCycle();
-        if (!cycle.isEmpty()) {
+        if (undue != null) {
+            describeUndue();
+        } else if (!cycle.isEmpty()) {
             answer(cycle.size(), null,
                 cycle.stream().map(task -> methodOf(task.stack())).sorted().collect(Collectors.joining(" and ")),
                 cycle.stream().map(task -> describeWait(task) + " for " + nameOf(task.awaitedTask()))
                     .collect(Collectors.joining("; ")));
         } else if (server.tasks().stream().filter(task -> task.due() != Task.NEVER)
-            .sorted(Comparator.comparingLong(Task::due)).noneMatch(Stalls::mayAnswerWhenDue)) {
+            .sorted(Comparator.comparingLong(Task::due)).noneMatch(Stalls::mayAnswerWhenDue)
+            && server.tasks().stream().noneMatch(Stalls::mayAnswerAfterAnother)) {
             describeRequest(oldest());
         }
+    }
+
+    private void describeUndue() {
+        String words = "it answered xid " + undue.xid();
+        if (undue.overtaken() == null) {
+            answer(0, null, "unasked", words + ", which no open request of that connection has");
+        } else {
+            answer(0, null, "early", words + " before xid " + undue.overtaken().xid() + " of the same connection");
+        }
+        undue = null;
     }
 
     private void describeRequest(Requests.Open request) {
@@ -143,13 +175,27 @@ final class Stalls {
         server.say(Output.RESULT, threads, 0, variant + "\n" + words, numbers);
     }
 
-    /** The timeout of a socket only notices that pings stay away. */
+    /** The timeout of any other socket than the listener's only notices that pings stay away. */
     private static boolean mayAnswerWhenDue(Task task) {
         StackTraceElement[] stack = task.stack();
-        return Arrays.stream(stack).filter(Stalls::isApaches)
-            .anyMatch(frame -> ANSWERING.matcher(frame.getClassName()).find())
+        return Arrays.stream(stack).anyMatch(frame -> frame.getClassName().contains(ELECTION_LISTENER))
+            || isAnswering(stack)
             && Arrays.stream(stack).noneMatch(frame -> frame.getClassName().startsWith("java.net."))
             && !LEADERS_TICK.equals(methodOf(stack));
+    }
+
+    /** Any thread's timer counts if an answering thread waits for that thread. There must be no deadlock. */
+    private static boolean mayAnswerAfterAnother(Task task) {
+        Task last = task;
+        while (last != null && last.isWaiting() && last.due() == Task.NEVER) {
+            last = last.awaitedTask();
+        }
+        return last != null && last != task && last.isWaiting() && isAnswering(task.stack());
+    }
+
+    private static boolean isAnswering(StackTraceElement[] stack) {
+        return Arrays.stream(stack).filter(Stalls::isApaches)
+            .anyMatch(frame -> ANSWERING.matcher(frame.getClassName()).find());
     }
 
     private static boolean isApaches(StackTraceElement frame) {
