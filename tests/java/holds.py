@@ -58,6 +58,17 @@ def test_overlaps_restarts_and_ends():
     check(re.findall(r"(\d\.\d)\d+ .*\[thread-held\]", shown) == ["1.0", "3.0"], shown)
 
 
+def test_two_threads_apply_at_once():
+    """A follower's old thread is still inside a transaction when its next role applies one."""
+    needs(IS_SLOWEST)
+    lines = ("servers 3", "script client 1 at 3: create /a, at 1s set /a 1, at 2500ms create /b", "run for 4s",
+             "at 1100ms reset server 1 | leader")
+    hold = "at 900ms hold server 1 ZKDatabase.processTxn:{} 2s for 2s"
+    number = call(2, "run", scenario(*lines, hold.format(1)), APACHE).split()[-1]
+    text = call(1, "run", scenario(*lines, hold.format(number)), APACHE)
+    check("does not fit" not in text, text)
+
+
 def test_refusals():
     has(call(2, "run", scenario(*RACE, HOLD)), "add --apache")
     has(call(2, "explore", "a.scn"), "use 'run' or 'sweep'")

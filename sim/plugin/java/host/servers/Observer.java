@@ -33,6 +33,7 @@ final class Observer {
     private final Server server;
     /** What a hook BEFORE leaves for the hook AFTER. Several threads may be in those methods. */
     private final Map<Thread, Long> remembered = new HashMap<>();
+    private final Map<Thread, Object> applying = new HashMap<>();
     private final Set<Thread> forcing = new HashSet<>();
     private final Set<HookTable.Hook> unfit = new HashSet<>();
     private final List<long[]> applied = new ArrayList<>();
@@ -40,7 +41,6 @@ final class Observer {
     private Object peer;
     private Object database;
     private Object packet;
-    private Object applying;
     private Object mismatched;
     private long round;
     private long leader;
@@ -66,6 +66,7 @@ final class Observer {
     void run(HookTable.Hook hook, Object receiver, Object value) {
         try {
             if (value instanceof Throwable) {
+                applying.remove(Thread.currentThread());
                 restores.abandon();
             } else if (!server.isKilled()) {
                 hook.reader().read(this, receiver, value);
@@ -334,16 +335,16 @@ final class Observer {
     }
 
     void beginDelivery(Object self, Object arguments) {
-        applying = first(arguments);
+        applying.put(Thread.currentThread(), first(arguments));
     }
 
     void deliver(Object self, Object result) throws ReflectiveOperationException {
-        if (number(applying, ZXID) > repeatable) {
+        Object header = applying.remove(Thread.currentThread());
+        if (number(header, ZXID) > repeatable) {
             repeatable = 0;
-            applied.add(transaction(applying, treeDigest()));
+            applied.add(transaction(header, treeDigest()));
         }
         deliverApplied();
-        applying = null;
         followIfApplied();
     }
 
@@ -395,6 +396,6 @@ final class Observer {
 
     /** Null before it is loaded, and while a transaction is applied. */
     Object restingDatabase() {
-        return applying == null ? database : null;
+        return applying.isEmpty() ? database : null;
     }
 }
