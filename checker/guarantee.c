@@ -168,6 +168,14 @@ static const struct verdict_row *loss_with_disks(const struct record *record)
     return finding != NULL && g_strcmp0(finding->variant, VARIANT_LOST_DISK) == 0 ? row : NULL;
 }
 
+/* The waits that a deadlock causes say less than it does. */
+static const struct verdict_row *deadlock_of(const struct record *record)
+{
+    const struct verdict_row *row = violation_of(record, catalogue[GUARANTEE_SERVER_CONFORMANCE].name);
+    const struct finding *finding = row == NULL ? NULL : finding_of(record, row);
+    return finding != NULL && g_str_equal(finding->check, "server-deadlock") ? row : NULL;
+}
+
 static enum precedence precedence_of(const struct record *record, const struct verdict_row *row)
 {
     const struct finding *finding = finding_of(record, row);
@@ -184,6 +192,7 @@ const struct verdict_row *main_violation(const struct record *record, const char
             rank = catalogue[i].rank;
         }
     }
+    row = row == NULL && guarantee == NULL ? deadlock_of(record) : row;
     row = row != NULL ? row : violation_of(record, guarantee);
     const struct verdict_row *other;
     for (guint i = 0; guarantee == NULL && row != NULL && (other = verdict_shown(record, i)) != NULL; i++) {

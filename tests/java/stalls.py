@@ -49,8 +49,11 @@ def test_a_history_names_the_threads_and_lines_of_a_deadlock():
 
 
 def test_stalled_requests_and_a_lost_watch():
-    has(call(1, "sweep", *map(scenario, ("throttled", "sync", "watch")), broken(), "--seeds=1..1", "-j1"),
-        "request-stalled (unread)", "request-stalled (read)", "violated no-lost-watch")
+    healed = "quiet from 1600ms\nrun for 4s\nexpect all guarantees\nexpect available-after-heal within 2s"
+    (FOLDER / "healed.scn").write_text((FOLDER / scenario("deadlock")).read_text().replace("run for 2s", healed))
+    names = "healed.scn", *map(scenario, ("throttled", "sync", "watch"))
+    has(call(1, "sweep", *names, broken(), "--seeds=1..1", "-j1"), "request-stalled (unread)", "request-stalled (read)",
+        "violated no-lost-watch", "violated available-after-heal", "server-conformance: server-deadlock")
 
 
 def test_the_installed_jar_stalls_only_by_its_known_bug():
