@@ -24,7 +24,7 @@ def test_a_drawn_scenario_shows_what_broke():
 
 
 def test_twins_show_a_change_in_merged_shards():
-    """The new jar grants a shorter session, and passes a line that the base lacks without any effect."""
+    """The new jar grants a shorter session, and has another changed line that runs, and one that does not."""
     needs(IS_SLOWEST)
     jar = edited("other", "DataTree.getChildren skips updateReadStat", "DataTree.getACL skips copyStat",
                  "ZooKeeperServer.processConnectRequest skips getMinSessionTimeout")

@@ -16,6 +16,7 @@
 
 #include "checker/campaign/guard/aim.h"
 #include "checker/campaign/guard/guard.h"
+#include "sim/record/known_bugs.h"
 
 #define BOTH_SIDES (1U << BASE | 1U << CHANGED)
 
@@ -34,7 +35,8 @@ struct symptom {
     const char *signature, *unnamed; /* The second is without the name of a known bug. */
     const char *subject;             /* is the guarantee or rule, or NULL */
     const char *headline;
-    bool is_of_one_release; /* It names a bug that the other release lacks. */
+    enum known_bug bug;                          /* is the one that it names, or KNOWN_BUG_COUNT */
+    bool is_of_both_releases, is_of_one_release; /* say which have that bug */
 };
 
 /* Failures come first in an array of them, which may be NULL. */

@@ -29,23 +29,20 @@ struct lead {
 
 /* ---- symptoms ---- */
 
-static bool share_bug(const struct guard_jars *jars, const char *signature)
-{
-    enum known_bug bug = signature_known_bug(signature);
-    return bug != KNOWN_BUG_COUNT && known_bug_is_in(bug, jars->releases[BASE]) &&
-           known_bug_is_in(bug, jars->releases[CHANGED]);
-}
-
 struct symptom symptom_of(const struct guard_jars *jars, enum symptom_class class, const char *signature,
                           const char *headline)
 {
     g_autofree char *unnamed = signature_without_bug(signature);
+    enum known_bug bug = signature_known_bug(signature);
+    bool is_of_both = bug != KNOWN_BUG_COUNT && known_bug_is_in(bug, jars->releases[BASE]) &&
+                      known_bug_is_in(bug, jars->releases[CHANGED]);
     return (struct symptom){.class = class,
                             .signature = g_intern_string(signature),
                             .unnamed = g_intern_string(unnamed),
                             .headline = g_intern_string(headline),
-                            .is_of_one_release =
-                                signature_known_bug(signature) != KNOWN_BUG_COUNT && !share_bug(jars, signature)};
+                            .bug = bug,
+                            .is_of_both_releases = is_of_both,
+                            .is_of_one_release = bug != KNOWN_BUG_COUNT && !is_of_both};
 }
 
 /* A bug that only one release has may lend its name to a failure that has another name, or none, in the other. */
@@ -159,9 +156,8 @@ static bool is_confirmed(const struct guard_jars *jars, guint side, const struct
         if (suspect->state != SUSPECT_CONFIRMED || suspect->side != side) {
             continue;
         }
-        enum known_bug bug = signature_known_bug(symptom->signature);
         if (suspect_confirms(suspect, count_of(&suspect->counts, symptom)) ||
-            (bug != KNOWN_BUG_COUNT && bug == signature_known_bug(suspect->symptom.signature))) {
+            (symptom->bug != KNOWN_BUG_COUNT && symptom->bug == suspect->symptom.bug)) {
             return true;
         }
     }
@@ -180,7 +176,7 @@ static double weight_of(const struct guard_jars *jars, guint side, const struct 
     if ((is_shared && is_ordinary(symptom)) || is_confirmed(jars, side, symptom)) {
         return 0;
     }
-    return weights[symptom->class][side] * (is_shared ? 0.4 : 1) * (share_bug(jars, symptom->signature) ? 0.4 : 1) /
+    return weights[symptom->class][side] * (is_shared ? 0.4 : 1) * (symptom->is_of_both_releases ? 0.4 : 1) /
            (1 + count_of(&jars->seen, symptom)->dismissals);
 }
 
@@ -194,7 +190,7 @@ bool suspect_is_urgent(const struct guard_jars *jars, const struct suspect *susp
 enum jar_difference suspect_difference(const struct guard_jars *jars, const struct suspect *suspect)
 {
     const struct symptom *symptom = &suspect->symptom;
-    bool is_alone = hits_of_other(&jars->seen, symptom, suspect->side) == 0 && !share_bug(jars, symptom->signature);
+    bool is_alone = hits_of_other(&jars->seen, symptom, suspect->side) == 0 && !symptom->is_of_both_releases;
     if (suspect->state == SUSPECT_CONFIRMED && (is_alone || !is_ordinary(symptom))) {
         return suspect->side == BASE               ? JARS_MENDED
                : symptom->class == SYMPTOM_FAILURE ? JARS_BROKE
@@ -310,7 +306,7 @@ static void look_for_news(struct guard_jars *jars, const struct jar_task *task, 
             /* What has often proved to be of both jars is seldom worth two more runs. */
             const struct symptom_count *count = count_of(&jars->seen, news);
             bool is_due = news->class >= SYMPTOM_ANSWER ? count->hits[CHANGED] % ORDINARY_HITS == 0
-                                                        : count->hits[CHANGED] > 1 || !share_bug(jars, news->signature);
+                                                        : count->hits[CHANGED] > 1 || !news->is_of_both_releases;
             if (is_due && random_chance(&jars->aiming.random, 4, 4 + count->repeats + 2 * count->dismissals)) {
                 suspects_repeat(jars, &task->trial);
             }

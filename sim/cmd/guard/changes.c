@@ -2,7 +2,6 @@
 
 #include "checker/campaign/guard/jars.h"
 #include "checker/runs/scenario_files.h"
-#include "checker/shrink/signature.h"
 #include "sim/text/json.h"
 #include "sim/text/markdown.h"
 #include "sim/text/plural.h"
@@ -51,7 +50,7 @@ static void add_rest(const struct guard *guard, guint count, GString *lines)
 
 static enum known_bug bug_of(const struct symptom_count *count)
 {
-    return signature_known_bug(count->symptom.signature);
+    return count->symptom.bug;
 }
 
 /* The first kind has the counts, and the others of its bug are named by their guarantees. */

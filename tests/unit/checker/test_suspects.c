@@ -18,8 +18,9 @@ struct model {
     unsigned percents[SIDE_COUNT];
     const char *signatures[SIDE_COUNT];
     enum symptom_class class;
-    bool is_upgrade;
+    bool is_upgrade, holds_only_new_jar;
     bool keeps_failing; /* A run that keeps its beginning ends as that seed did. */
+    struct symptom symptoms[SIDE_COUNT];
 };
 
 static void run(struct guard_jars *jars, const struct model *model, const struct jar_task *task)
@@ -30,8 +31,8 @@ static void run(struct guard_jars *jars, const struct model *model, const struct
         struct random random;
         random_seed(&random, 2 * seed + side);
         if ((task->sides >> side & 1U) != 0) {
-            const char *signature = model->signatures[side] != NULL ? model->signatures[side] : LOST;
-            const struct symptom symptom = symptom_of(jars, model->class, signature, "");
+            const struct symptom symptom = model->symptoms[side];
+            runs.was_held[side] = model->holds_only_new_jar && side == CHANGED;
             runs.symptoms[side] = g_array_new(FALSE, FALSE, sizeof symptom);
             g_array_append_vals(runs.symptoms[side], &symptom,
                                 seed == 0 ? side == CHANGED : random_chance(&random, model->percents[side], 100));
@@ -49,6 +50,10 @@ static unsigned count(struct model model, enum jar_difference difference)
         struct guard_jars *jars = guard_jars_new();
         jars->releases[BASE] = model.is_upgrade ? 30800 : 30903;
         jars->releases[CHANGED] = 30903;
+        for (guint side = 0; side < SIDE_COUNT; side++) {
+            model.symptoms[side] =
+                symptom_of(jars, model.class, model.signatures[side] != NULL ? model.signatures[side] : LOST, "");
+        }
         jars->next_fresh = search << 32;
         aiming_init(&jars->aiming, g_array_new(FALSE, FALSE, sizeof(struct changed_line)), search);
         for (uint64_t turn = 0, round = 0; round < 250 && suspects_find(jars, JARS_BROKE) == NULL; round++) {
@@ -99,6 +104,12 @@ static void check_rare_failures(void)
     CHECK_INT(count((struct model){.keeps_failing = true}, JARS_BROKE), 0);
     CHECK(count((struct model){.percents = {0, 2}, .keeps_failing = true}, JARS_BROKE) >
           10 + count((struct model){.percents = {0, 2}}, JARS_BROKE));
+}
+
+static void check_unfair_holds(void)
+{
+    CHECK_INT(count((struct model){{0, 90}, .holds_only_new_jar = true}, JARS_BROKE), 0);
+    CHECK_INT(count((struct model){{0, 90}, .holds_only_new_jar = true}, JARS_UNDECIDED), 40);
 }
 
 static void check_classes(void)
@@ -164,6 +175,7 @@ static const struct test_case cases[] = {
     {"equal shares confirm nothing, and clearly different ones do", check_shares},
     {"a known bug hides no new one, and another name is no other bug", check_known_bugs},
     {"a kept beginning helps to confirm a rare failure, but never decides alone", check_rare_failures},
+    {"holds that never meet the base decide nothing", check_unfair_holds},
     {"answers and exceptions are changes, unless both jars have them", check_classes},
     {"drawn scenarios are valid, and lose power only for a change about the disk", check_drawn_scenarios},
     {"twins differ by what a client gets, and not by when", check_twins},
