@@ -1,6 +1,7 @@
 #include "checker/campaign/guard/aim.h"
 
 #define LONE_RUNS_TO_KNOW 12U /* A line that so many runs with one server have missed needs an ensemble. */
+#define LINES_NEARBY 8U
 #define RARITY_SCALE 1000000U
 
 void aiming_init(struct aiming *aiming, GArray *lines, uint64_t seed)
@@ -75,6 +76,18 @@ struct aim aiming_draw(struct aiming *aiming, bool is_twin)
 void aiming_vary(struct aiming *aiming, struct aim *aim)
 {
     draw_some(aiming, aim, 4, aim_is_twin(aim) ? AIM_PREEMPTION : AIM_CHOICE_COUNT);
+}
+
+void aiming_move_hold(struct aiming *aiming, struct aim *aim)
+{
+    const char *method = changed_line_at(aiming->lines, aim->line)->method;
+    guint end = MIN(aim->line + LINES_NEARBY, aiming->lines->len), count = 0;
+    for (guint i = aim->line - MIN(aim->line, LINES_NEARBY); i < end; i++) {
+        const struct changed_line *line = changed_line_at(aiming->lines, i);
+        bool suits = line->method == method && *line->base_method != '\0';
+        aim->line = suits && random_chance(&aiming->random, 1, ++count) ? i : aim->line;
+    }
+    aim->holds_method = random_chance(&aiming->random, 1, 3);
 }
 
 void aiming_count(struct aiming *aiming, const struct aim *aim, const GArray *uses)

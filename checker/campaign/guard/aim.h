@@ -94,6 +94,9 @@ struct aim aiming_draw(struct aiming *aiming, bool is_twin);
 /* Draws a few of its options again. */
 void aiming_vary(struct aiming *aiming, struct aim *aim);
 
+/* Draws a line nearby in the same method for its hold. */
+void aiming_move_hold(struct aiming *aiming, struct aim *aim);
+
 /* Counts a run of the new jar by its struct line_use.  `aim` is that of a short run that was drawn, or NULL. */
 void aiming_count(struct aiming *aiming, const struct aim *aim, const GArray *uses);
 

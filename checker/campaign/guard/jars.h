@@ -60,6 +60,11 @@ static inline bool trial_is_twin(const struct trial *trial)
     return trial->is_aimed && aim_is_twin(&trial->aim);
 }
 
+static inline bool trial_has_hold(const struct trial *trial)
+{
+    return trial->is_aimed && trial->aim.options[AIM_HOLD] != 0;
+}
+
 /* Workers are forks, so they know the targets by the same addresses. */
 struct jar_task {
     struct campaign_task head;
@@ -114,7 +119,9 @@ struct suspect {
     struct symptom_counts counts; /* of the fresh seeds; its own symptom is the first */
     unsigned sightings, asked, cost;
     unsigned held_runs[SIDE_COUNT], void_runs[SIDE_COUNT]; /* The second have no result. */
-    bool awaits_other;                                     /* The other jar is catching up. */
+    struct trial last_hit;
+    unsigned controls_due, control_hits; /* count the other jar's runs with holds at other lines */
+    bool awaits_other;                   /* The other jar is catching up. */
 
     /* These are set at the end, if it is news. */
     struct guard_failure *run;

@@ -18,6 +18,7 @@
 
 /* Runs that look alike may still differ inside a server, so one beginning must not decide alone. */
 #define HITS_OF_ONE_BEGINNING 3U
+#define CONTROLS 24U
 #define SEEDS_OF_RARE_HIT 4U
 #define REDRAW_MARGIN_NS (32 * NS_PER_MS) /* is halved up to nine times */
 
@@ -417,9 +418,42 @@ static void take_own_run(struct guard_jars *jars, struct suspect *suspect, const
         g_array_append_val(is_hit ? jars->due : suspect->owed, owed);
     }
     if (is_hit) {
+        suspect->last_hit = task->trial;
         keep_common(suspect->reached, uses);
         suspect->awaits_other |= own_count(suspect)->hits[suspect->side] % TIMES_AS_OFTEN == 0 ||
                                  is_clearly_more(suspect, own_count(suspect), CHANCE_TO_CONFIRM);
+    }
+}
+
+static void settle(struct guard_jars *jars, struct suspect *suspect, bool is_shared)
+{
+    count_of(&jars->seen, &suspect->symptom)->dismissals += is_shared;
+    bool is_news = !is_shared && weight_of(jars, suspect->side, &suspect->symptom) > 0;
+    suspect->state = is_news ? SUSPECT_CONFIRMED : SUSPECT_DISMISSED;
+}
+
+/* Rewritten lines have no exact counterparts, so the other jar may have the same race at a line nearby. */
+static void ask_controls(struct guard_jars *jars, struct suspect *suspect)
+{
+    suspect->awaits_other = true;
+    for (; suspect->controls_due < CONTROLS; suspect->controls_due++) {
+        struct jar_task task = {
+            .trial = suspect->last_hit, .sides = 1U << other_side(suspect->side), .suspect = suspect};
+        task.trial.seed = jars->next_fresh++;
+        task.trial.redraw_ns = 0;
+        aiming_move_hold(&jars->aiming, &task.trial.aim);
+        g_array_append_val(jars->due, task);
+    }
+}
+
+static void take_control(struct guard_jars *jars, struct suspect *suspect, const GArray *symptoms)
+{
+    suspect->control_hits += has_kind(symptoms, symptoms->len, &suspect->symptom);
+    if (--suspect->controls_due == 0) {
+        unsigned hits = own_count(suspect)->hits[suspect->side];
+        settle(jars, suspect,
+               suspect->control_hits >= HITS_TO_DISMISS && 2 * TIMES_AS_OFTEN * suspect->control_hits * suspect->asked >
+                                                               hits * CONTROLS); /* Not all lines have it. */
     }
 }
 
@@ -436,14 +470,13 @@ static void decide(struct guard_jars *jars, struct suspect *suspect)
         struct trial without_hold = suspect->first;
         without_hold.aim.options[AIM_HOLD] = 0;
         suspect->state = SUSPECT_UNFAIR;
-        if (suspect->first.is_aimed && suspect->first.aim.options[AIM_HOLD] != 0) {
+        if (trial_has_hold(&suspect->first)) {
             suspects_repeat(jars, &without_hold);
         }
-    } else if (is_clear) {
-        suspect->state = weight_of(jars, suspect->side, &suspect->symptom) > 0 ? SUSPECT_CONFIRMED : SUSPECT_DISMISSED;
-    } else if (others >= HITS_TO_DISMISS && own_count(suspect)->hits[suspect->side] < TIMES_AS_OFTEN * others) {
-        suspect->state = SUSPECT_DISMISSED;
-        count_of(&jars->seen, &suspect->symptom)->dismissals++;
+    } else if (is_clear && trial_has_hold(&suspect->last_hit)) {
+        ask_controls(jars, suspect);
+    } else if (is_clear || (others >= HITS_TO_DISMISS && own_count(suspect)->hits[own] < TIMES_AS_OFTEN * others)) {
+        settle(jars, suspect, !is_clear);
     }
 }
 
@@ -462,6 +495,10 @@ void suspects_take(struct guard_jars *jars, const struct jar_task *task, const s
         return;
     }
     ensure(suspect->state == SUSPECT_OPEN);
+    if (suspect->controls_due > 0) {
+        take_control(jars, suspect, runs->symptoms[other_side(suspect->side)]);
+        return;
+    }
     count_runs(&suspect->counts, runs);
     for (guint side = 0; side < SIDE_COUNT; side++) {
         suspect->held_runs[side] += runs->was_held[side];

@@ -19,7 +19,8 @@ struct model {
     const char *signatures[SIDE_COUNT];
     enum symptom_class class;
     bool is_upgrade, holds_only_new_jar;
-    bool keeps_failing; /* A run that keeps its beginning ends as that seed did. */
+    bool is_mapped_wrongly; /* The base has the failure only with a hold at another line. */
+    bool keeps_failing;     /* A run that keeps its beginning ends as that seed did. */
     struct symptom symptoms[SIDE_COUNT];
 };
 
@@ -32,10 +33,12 @@ static void run(struct guard_jars *jars, const struct model *model, const struct
         random_seed(&random, 2 * seed + side);
         if ((task->sides >> side & 1U) != 0) {
             const struct symptom symptom = model->symptoms[side];
+            bool is_missed = model->is_mapped_wrongly && side == BASE && task->trial.aim.line == 0;
             runs.was_held[side] = model->holds_only_new_jar && side == CHANGED;
             runs.symptoms[side] = g_array_new(FALSE, FALSE, sizeof symptom);
             g_array_append_vals(runs.symptoms[side], &symptom,
-                                seed == 0 ? side == CHANGED : random_chance(&random, model->percents[side], 100));
+                                seed == 0 ? side == CHANGED
+                                          : !is_missed && random_chance(&random, model->percents[side], 100));
         }
     }
     suspects_take(jars, task, &runs);
@@ -55,13 +58,15 @@ static unsigned count(struct model model, enum jar_difference difference)
                 symptom_of(jars, model.class, model.signatures[side] != NULL ? model.signatures[side] : LOST, "");
         }
         jars->next_fresh = search << 32;
-        aiming_init(&jars->aiming, g_array_new(FALSE, FALSE, sizeof(struct changed_line)), search);
+        const struct changed_line line = {"A.java", "A.b", "A.b", .words = ""}, lines[] = {line, line, line};
+        aiming_init(&jars->aiming, g_array_append_vals(g_array_new(FALSE, FALSE, sizeof line), lines, 3), search);
         for (uint64_t turn = 0, round = 0; round < 250 && suspects_find(jars, JARS_BROKE) == NULL; round++) {
             struct jar_task tasks[JOBS];
             for (guint i = 0; i < JOBS; i++) {
                 if (!suspects_next(jars, 1, false, &tasks[i])) {
                     tasks[i] =
                         (struct jar_task){.trial = {&drawn, true, .seed = turn == 0 ? 0 : (search << 16) + turn}};
+                    tasks[i].trial.aim.options[AIM_HOLD] = model.class != SYMPTOM_TWIN;
                     tasks[i].sides = turn++ % 6 == 1 || model.class == SYMPTOM_TWIN ? BOTH_SIDES : 1U << CHANGED;
                 }
             }
@@ -108,6 +113,7 @@ static void check_rare_failures(void)
 
 static void check_unfair_holds(void)
 {
+    CHECK_INT(count((struct model){{100, 100}, .is_mapped_wrongly = true}, JARS_BROKE), 0);
     CHECK_INT(count((struct model){{0, 90}, .holds_only_new_jar = true}, JARS_BROKE), 0);
     CHECK_INT(count((struct model){{0, 90}, .holds_only_new_jar = true}, JARS_UNDECIDED), 40);
 }
@@ -175,7 +181,7 @@ static const struct test_case cases[] = {
     {"equal shares confirm nothing, and clearly different ones do", check_shares},
     {"a known bug hides no new one, and another name is no other bug", check_known_bugs},
     {"a kept beginning helps to confirm a rare failure, but never decides alone", check_rare_failures},
-    {"holds that never meet the base decide nothing", check_unfair_holds},
+    {"holds that miss the base, or its race, decide nothing", check_unfair_holds},
     {"answers and exceptions are changes, unless both jars have them", check_classes},
     {"drawn scenarios are valid, and lose power only for a change about the disk", check_drawn_scenarios},
     {"twins differ by what a client gets, and not by when", check_twins},
