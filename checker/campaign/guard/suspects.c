@@ -430,6 +430,9 @@ static void settle(struct guard_jars *jars, struct suspect *suspect, bool is_sha
     count_of(&jars->seen, &suspect->symptom)->dismissals += is_shared;
     bool is_news = !is_shared && weight_of(jars, suspect->side, &suspect->symptom) > 0;
     suspect->state = is_news ? SUSPECT_CONFIRMED : SUSPECT_DISMISSED;
+    if (is_news && suspect->symptom.class != SYMPTOM_FAILURE) { /* A failure of that run has its turn now. */
+        suspects_repeat(jars, &suspect->first);
+    }
 }
 
 /* Rewritten lines have no exact counterparts, so the other jar may have the same race at a line nearby. */

@@ -128,6 +128,30 @@ static void check_classes(void)
     CHECK_INT(count((struct model){{50, 90}, .class = SYMPTOM_ANSWER}, JARS_CHANGED), 0);
 }
 
+/* The exception weighs more than a known bug, so it is tried first.  The search never meets either again. */
+static void check_failure_beside_exception(void)
+{
+    struct guard_jars *jars = guard_jars_new();
+    jars->releases[BASE] = jars->releases[CHANGED] = 30903;
+    aiming_init(&jars->aiming, g_array_new(FALSE, FALSE, sizeof(struct changed_line)), 1);
+    const struct symptom both[] = {symptom_of(jars, SYMPTOM_FAILURE, OF_BOTH, ""),
+                                   symptom_of(jars, SYMPTOM_UNCHECKED, "logged", "")};
+    suspects_repeat(jars, &(struct trial){.target = &drawn});
+    for (struct jar_task task; suspects_next(jars, 1, false, &task);) {
+        struct jar_runs runs = {.uses = g_array_new(FALSE, FALSE, sizeof(struct line_use))};
+        for (guint side = 0; side < SIDE_COUNT; side++) {
+            if ((task.sides >> side & 1U) != 0) {
+                runs.symptoms[side] =
+                    g_array_append_vals(g_array_new(FALSE, FALSE, sizeof *both), both, side == CHANGED ? 2 : 0);
+            }
+        }
+        suspects_take(jars, &task, &runs);
+        jar_runs_clear(&runs);
+    }
+    CHECK(suspects_find(jars, JARS_BROKE) != NULL);
+    guard_jars_free(jars);
+}
+
 static void check_drawn_scenarios(void)
 {
     for (int is_of_disk = 0; is_of_disk <= 1; is_of_disk++) {
@@ -183,6 +207,7 @@ static const struct test_case cases[] = {
     {"a kept beginning helps to confirm a rare failure, but never decides alone", check_rare_failures},
     {"holds that miss the base, or its race, decide nothing", check_unfair_holds},
     {"answers and exceptions are changes, unless both jars have them", check_classes},
+    {"an exception hides no failure of the same runs", check_failure_beside_exception},
     {"drawn scenarios are valid, and lose power only for a change about the disk", check_drawn_scenarios},
     {"twins differ by what a client gets, and not by when", check_twins},
     {NULL, NULL},
