@@ -178,11 +178,21 @@ static void unsynced_log(struct marking *at, const struct server *server, const 
     }
 }
 
+/* A snapshot of a later epoch does not need the record that is missing. */
+static bool needs_failed_write(const struct server *server, const struct observation_row *row)
+{
+    return server->failed_write != NULL && row->type == OBSERVE_BAD_RESTORE &&
+           (row->bad_restore.signs & SIGN_OF_FILES) != 0 && row->bad_restore.source != RESTORE_PURGED &&
+           zxid_epoch(row->bad_restore.snapshot) <= server->failed_write->stepped_down.epoch;
+}
+
 static void zk_4882(struct marking *at, const struct server *server, const struct observation_row *row)
 {
     const char *words = "stepped down because a write had failed";
     if (server->failed_write != NULL && server->lost.log == NULL && refuses_logs(row)) {
         mark(at, stays_down(row), server->failed_write, words);
+    } else if (needs_failed_write(server, row)) {
+        mark(at, fails(HARMS_STEP, PRECEDENCE_RISK, row, "bad-restore"), row, NULL);
     } else if (refuses_empty_log(server, row) && server->has_failed_fsync &&
                !known_bug_is_in(BUG_ZK_2332, server->release)) {
         mark(at, stays_down(row), row, "could not read a log whose fsync had failed");
@@ -243,7 +253,7 @@ static void unsynced_rename(struct marking *at, const struct server *server, con
 /* Since ZOOKEEPER-3306 a create enters its ACL even if the znode exists, and since ZOOKEEPER-4846 it also sets it. */
 static bool has_fuzzy_acl(const struct server *server, const struct observation_row *row)
 {
-    bool sets_acl = server->release >= 30904 || (server->release >= 30805 && server->release < 30900);
+    bool sets_acl = release_has_fix_4846(server->release);
     return row != NULL && row->type == OBSERVE_BAD_RESTORE &&
            (row->bad_restore.signs & ~(sets_acl ? 0 : SIGN_ACL_NOT_SET)) == (SIGN_UNKNOWN_ACL | SIGN_OF_ACL);
 }
@@ -257,6 +267,22 @@ static void fuzzy_acl(struct marking *at, const struct server *server, const str
         mark(at, stays_down(row), server->bad_snapshot, words);
     } else if (has_fuzzy_acl(server, server->bad_snapshot) && row->type == OBSERVE_RECOVERED) {
         mark(at, data_after(at, row->node, server->bad_snapshot->bad_restore.snapshot), server->bad_snapshot, words);
+    }
+}
+
+static bool has_orphans(const struct observation_row *row)
+{
+    return row != NULL && row->type == OBSERVE_BAD_RESTORE &&
+           (row->bad_restore.signs & (SIGN_OF_ORPHANS | SIGN_OF_FILES)) == SIGN_OF_ORPHANS;
+}
+
+static void fuzzy_child(struct marking *at, const struct server *server, const struct observation_row *row)
+{
+    if (has_orphans(row)) {
+        mark(at, fails(HARMS_STEP, PRECEDENCE_RISK, row, "bad-restore"), row, NULL);
+    } else if (has_orphans(server->bad_snapshot) && row->type == OBSERVE_RECOVERED) {
+        mark(at, data_after(at, row->node, server->bad_snapshot->bad_restore.snapshot), server->bad_snapshot,
+             "had a snapshot with a child whose parent the replay creates again");
     }
 }
 
@@ -479,6 +505,7 @@ static const struct {
     void (*recognise)(struct marking *at, const struct server *server, const struct observation_row *row);
 } bugs[] = {
     {BUG_FUZZY_ACL, fuzzy_acl},
+    {BUG_FUZZY_CHILD, fuzzy_child},
     {BUG_FUZZY_DIGEST, fuzzy_digest},
     {BUG_TRUNCATE_UNAPPLIED, truncate_unapplied},
     {BUG_OVERLOOK_GAP, overlook_gap},

@@ -32,8 +32,16 @@ enum zookeeper_version version_of_apache(int64_t release)
                   : (enum zookeeper_version)(ZOOKEEPER_3_9_0 + MIN(patch, ZOOKEEPER_3_9_6 - ZOOKEEPER_3_9_0));
 }
 
+bool release_has_fix_4846(int64_t release)
+{
+    return release >= 30904 || (release >= 30805 && release < 30900);
+}
+
 bool known_bug_is_in(enum known_bug bug, int64_t release)
 {
+    if (bug == BUG_FUZZY_CHILD) {
+        return release_has_fix_4846(release);
+    }
     struct flaws flaws = flaws_of_release(version_of_apache(release));
     return bugs[bug].flaw == FLAW_COUNT || flaw_is_on(&flaws, bugs[bug].flaw);
 }

@@ -12,7 +12,7 @@
 #include "protocol/flaw.h"
 #include "protocol/version.h"
 
-/* X(bug, name, the flaw whose releases have it or FLAW_COUNT for all, what the server does) */
+/* X(bug, name, the flaw whose releases have it or FLAW_COUNT for no flaw, what the server does) */
 #define KNOWN_BUGS(X)                                                                                                  \
     X(BUG_REWRITTEN_SNAPSHOT, "rewritten-snapshot", FLAW_REWRITTEN_SNAPSHOT,                                           \
       "a server empties a snapshot that it needs, to write it again")                                                  \
@@ -55,7 +55,9 @@
     X(BUG_FUZZY_ACL, "fuzzy-acl", FLAW_COUNT,                                                                          \
       "a replay uses the number of an ACL that is newer than the snapshot's table of ACLs")                            \
     X(BUG_FUZZY_DIGEST, "fuzzy-digest", FLAW_COUNT,                                                                    \
-      "a server reports a wrong digest, because a snapshot has parts of later transactions")
+      "a server reports a wrong digest, because a snapshot has parts of later transactions")                           \
+    X(BUG_FUZZY_CHILD, "fuzzy-child", FLAW_COUNT,                                                                      \
+      "a replay creates a parent again, and leaves out the children that the snapshot already has")
 
 #define MEMBER(member, ...) member,
 enum known_bug { KNOWN_BUGS(MEMBER) KNOWN_BUG_COUNT };
@@ -67,6 +69,9 @@ const char *known_bug_mechanism(enum known_bug bug);
 
 /* Whether that release is known to have it.  `release` is 30906 for 3.9.6. */
 bool known_bug_is_in(enum known_bug bug, int64_t release);
+
+/* With the fix of ZOOKEEPER-4846, a create looks for its znode by the path, and sets the ACL of one that exists. */
+bool release_has_fix_4846(int64_t release);
 
 /* The nearest release that zksim has a name for. */
 enum zookeeper_version version_of_apache(int64_t release);

@@ -20,6 +20,7 @@ enum restore_sign {
     SIGN_EARLY_DIGEST = 1 << 3,    /* only the digest is wrong, and a later transaction had begun when it was written */
     SIGN_OF_FILES = 1 << 4,        /* a file cannot be read, or the logs have a gap */
     SIGN_OF_ACL = 1 << 5,          /* only ACLs differ, or loading fails to find one */
+    SIGN_OF_ORPHANS = 1 << 6,      /* all that differs is what creates left out of a parent that the replay had made */
 };
 
 #endif

@@ -11,6 +11,7 @@ import org.objectweb.asm.tree.FieldNode;
 import org.objectweb.asm.tree.InsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
+import org.objectweb.asm.tree.VarInsnNode;
 
 /** Puts bugs into class files. The arguments are a folder and edits; tests/support/server_jar.py lists their kinds. */
 final class Edit {
@@ -46,6 +47,8 @@ final class Edit {
                 method.access |= Opcodes.ACC_SYNCHRONIZED;
             } else if (method.name.equals(member) && "skips".equals(kind)) {
                 hasChanged |= skip(method, argument);
+            } else if (method.name.equals(member) && "looks-up".equals(kind)) {
+                hasChanged |= lookUp(node, method, argument);
             }
         }
         return hasChanged;
@@ -68,6 +71,23 @@ final class Edit {
             }
         }
         return hasChanged;
+    }
+
+    private static boolean lookUp(ClassNode node, MethodNode method, String getter) {
+        String type = node.methods.stream().filter(other -> other.name.equals(getter)).findFirst().orElseThrow().desc;
+        for (AbstractInsnNode instruction : method.instructions.toArray()) {
+            if (instruction instanceof MethodInsnNode call && "contains".equals(call.name)) {
+                method.instructions.insertBefore(call, new InsnNode(Opcodes.POP2));
+                method.instructions.insertBefore(call, new VarInsnNode(Opcodes.ALOAD, 0));
+                method.instructions.insertBefore(call, new VarInsnNode(Opcodes.ALOAD, 1));
+                method.instructions.insertBefore(call,
+                    new MethodInsnNode(Opcodes.INVOKEVIRTUAL, node.name, getter, type));
+                method.instructions.set(call,
+                    new MethodInsnNode(Opcodes.INVOKESTATIC, "java/util/Objects", "nonNull", "(Ljava/lang/Object;)Z"));
+                return true;
+            }
+        }
+        return false;
     }
 
     private static int zeroOf(Type type) {

@@ -61,4 +61,16 @@ def test_known_bugs():
     check("new failure" not in text, text)
 
 
+def test_a_child_of_a_parent_that_is_created_again():
+    """Debian's release is older than the bug, so the edits put it in."""
+    needs(os.environ.get("ZKSIM_SLOW") == "2")
+    name = f"{HELD}/fuzzy-child.scn"
+    edits = ("DataTree.createNode looks-up getNode", "../version/Info.MICRO = 5")
+    call(0, "run", name, f"--apache={JAR}")
+    jar = edited("orphans", *edits)
+    has(call(1, "run", name, jar), "known bug fuzzy-child: ")
+    call(0, "run", name, jar, "--set=accept=fuzzy-child")
+    has(call(1, "run", name, edited("both", *edits, LOSES_CHILDREN), "--set=accept=fuzzy-child"), "lack config")
+
+
 run_tests(globals())

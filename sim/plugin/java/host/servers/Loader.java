@@ -8,18 +8,24 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import zksim.host.code.Fields;
 import zksim.host.servers.State.Difference;
+import zksim.host.servers.State.Orphan;
 import zksim.runtime.Scratch;
 
 /** Lets the jar's own code load a snapshot and replay logs, and compares the result with a live state. */
 final class Loader extends Scratch {
     /** As enum restore_sign in sim/record/restores.h. */
-    enum Sign { UNKNOWN_ACL, ACL_NOT_ENTERED, ACL_NOT_SET, EARLY_DIGEST, OF_FILES, OF_ACL }
+    enum Sign { UNKNOWN_ACL, ACL_NOT_ENTERED, ACL_NOT_SET, EARLY_DIGEST, OF_FILES, OF_ACL, OF_ORPHANS }
 
     private static final Error REACHED = new Error("the replay has reached the live state's zxid");
+    /** Its place among the arguments of DataTree.createNode. */
+    private static final int PARENT_CVERSION = 4;
 
     /** What the last load showed of a failure's cause. */
     long signs;
@@ -30,6 +36,8 @@ final class Loader extends Scratch {
     private long gap;
     private long mismatch;
     private Object[] creating;
+    private final Set<Object> created = new HashSet<>();
+    private final List<Orphan> orphans = new ArrayList<>();
 
     interface Reader {
         void read(Loader self, Object receiver, Object value) throws ReflectiveOperationException;
@@ -47,6 +55,8 @@ final class Loader extends Scratch {
         gap = -1;
         mismatch = -1;
         signs = 0;
+        created.clear();
+        orphans.clear();
         return call(DataFolder.DATA, files, this::compare);
     }
 
@@ -71,7 +81,7 @@ final class Loader extends Scratch {
         if (gap < 0 && replayed < trial.live.zxid && (int) trial.live.zxid != 0) {
             gap = replayed;
         }
-        Difference difference = new State(database).differenceFrom(trial.live);
+        Difference difference = differenceOf(new State(database));
         if (difference == null && mismatch >= 0 && trial.trustsDigests) {
             note(Sign.EARLY_DIGEST, mismatch < trial.begun);
             difference = new Difference("digest", "loading reports a wrong digest at " + State.hex(mismatch));
@@ -80,6 +90,18 @@ final class Loader extends Scratch {
             difference = new Difference("", "only by chance the state is the same");
         }
         return difference == null ? null : orGap(difference);
+    }
+
+    /** What the orphans do not explain comes first, so that their known bug hides nothing else. */
+    private Difference differenceOf(State loaded) throws ReflectiveOperationException {
+        Difference difference = loaded.differenceFrom(trial.live);
+        if (difference == null || orphans.isEmpty()) {
+            return difference;
+        }
+        orphans.forEach(loaded::addToParent);
+        Difference other = loaded.differenceFrom(trial.live);
+        note(Sign.OF_ORPHANS, other == null);
+        return other == null ? difference : other;
     }
 
     private Difference orGap(Difference difference) {
@@ -147,12 +169,24 @@ final class Loader extends Scratch {
         creating = (Object[]) arguments;
     }
 
-    /** If the snapshot has the znode already, its create has to mend the ACL. */
+    /** If the snapshot has the znode already, its create has to mend the ACL and the parent. */
     void endCreate(Object tree, Object result) throws ReflectiveOperationException {
-        if (result != null && "NodeExistsException".equals(result.getClass().getSimpleName())) {
+        if (result == null) {
+            created.add(creating[0]);
+        } else if ("NodeExistsException".equals(result.getClass().getSimpleName())) {
             Map<?, ?> acls = State.aclsOf(tree);
             Object acl = acls.get(Fields.get(State.znodesOf(tree).get(creating[0]), "acl"));
             note(acls.containsValue(creating[2]) ? Sign.ACL_NOT_SET : Sign.ACL_NOT_ENTERED, !creating[2].equals(acl));
+            noteOrphan(tree, (String) creating[0]);
+        }
+    }
+
+    private void noteOrphan(Object tree, String path) throws ReflectiveOperationException {
+        String parent = path.substring(0, path.lastIndexOf('/'));
+        String name = path.substring(parent.length() + 1);
+        if (created.contains(parent) && creating[PARENT_CVERSION] instanceof Integer cversion
+            && !State.copyOf(Fields.get(State.znodesOf(tree).get(parent), "children")).contains(name)) {
+            orphans.add(new Orphan(parent, name, cversion, replayed));
         }
     }
 

@@ -28,6 +28,9 @@ final class State {
     /** The kind has no numbers. */
     record Difference(String kind, String words) { }
 
+    /** A create that found its znode in the tree, although the parent did not list it. */
+    record Orphan(String parent, String name, int cversion, long zxid) { }
+
     State(Object database) throws ReflectiveOperationException {
         Object tree = Fields.get(database, "dataTree");
         zxid = Observer.number(tree, "lastProcessedZxid");
@@ -59,7 +62,7 @@ final class State {
         return "0x" + Long.toHexString((Long) number);
     }
 
-    private static Set<?> copyOf(Object set) {
+    static Set<?> copyOf(Object set) {
         return set == null ? Set.of() : new HashSet<>((Set<?>) set);
     }
 
@@ -75,6 +78,23 @@ final class State {
             parts[i] = Fields.get(stat, PARTS.get(i));
         }
         return parts;
+    }
+
+    /** Changes this copy of the parent as the create should have, unless that parent has been deleted since. */
+    void addToParent(Orphan orphan) {
+        Object[] parts = znodes.get(orphan.parent());
+        if (parts == null || (Long) parts[PARTS.indexOf("czxid")] > orphan.zxid()) {
+            return;
+        }
+        if (znodes.containsKey(orphan.parent() + "/" + orphan.name())) {
+            Set<Object> children = new HashSet<>((Set<?>) parts[2]);
+            children.add(orphan.name());
+            parts[2] = children;
+        }
+        int cversion = PARTS.indexOf("cversion");
+        int pzxid = PARTS.indexOf("pzxid");
+        parts[cversion] = Math.max((Integer) parts[cversion], orphan.cversion());
+        parts[pzxid] = Math.max((Long) parts[pzxid], orphan.zxid());
     }
 
     /** Returns null if they are equal. A wrong ACL comes last, so that its known bug hides nothing else. */
