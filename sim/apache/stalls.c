@@ -95,7 +95,8 @@ static bool notice_deadlock(struct world *world, uint32_t server)
     if (!ask(world, server, &result)) {
         return false;
     }
-    observe(world, server, (struct observation){OBSERVE_DEADLOCKED, .deadlocked = {result.first}}, result.text);
+    observe(world, server, (struct observation){OBSERVE_DEADLOCKED, .deadlocked = {.threads = result.first}},
+            result.text);
     return true;
 }
 
@@ -103,7 +104,7 @@ static void notice_answer(struct world *world, uint32_t server)
 {
     struct jvm_item result;
     if (ask(world, server, &result)) {
-        observe(world, server, (struct observation){OBSERVE_MISSTEP, .misstep = {STEP_CHECK_ANSWER_ORDER}},
+        observe(world, server, (struct observation){OBSERVE_MISSTEP, .misstep = {.rule = STEP_CHECK_ANSWER_ORDER}},
                 result.text);
     }
 }

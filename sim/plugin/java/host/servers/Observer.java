@@ -30,7 +30,7 @@ final class Observer {
 
     final Sessions sessions = new Sessions(this);
     final Restores restores;
-    private final Server server;
+    final Server server;
     /** What a hook BEFORE leaves for the hook AFTER. Several threads may be in those methods. */
     private final Map<Thread, Long> remembered = new HashMap<>();
     private final Map<Thread, Object> applying = new HashMap<>();
@@ -135,10 +135,6 @@ final class Observer {
         if (peer == null) {
             say("serves-alone", applied());
         }
-    }
-
-    void beginRequests(Object started, Object none) throws ReflectiveOperationException {
-        server.stalls.beginRole(started);
     }
 
     private long maskOf(Object members) {
