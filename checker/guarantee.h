@@ -38,6 +38,7 @@ enum hook {
     HOOK_SNAPSHOT = 1 << 7 | HOOK_ORDER,
     HOOK_INVENTORY = 1 << 8 | HOOK_ORDER,
     HOOK_STALL = 1 << 9 | HOOK_ORDER,
+    HOOK_RESTORE = 1 << 10 | HOOK_ORDER,
 };
 
 enum guarantee_scope {

@@ -131,7 +131,7 @@
       "a session lives as long as its client has a path to the leader, and not much longer",                           \
       "zookeeperProgrammers.mdx, sessions", NULL)                                                                      \
     X(DURABLE_SERVER_STATE, "durable-server-state", SERVERS, TRANSACTIONS, SERVERS,                                    \
-      HOOK_EPOCH | HOOK_NEWLEADER | HOOK_SNAPSHOT | HOOK_INVENTORY, BUILT_IN, 10,                                      \
+      HOOK_EPOCH | HOOK_NEWLEADER | HOOK_SNAPSHOT | HOOK_INVENTORY | HOOK_RESTORE, BUILT_IN, 10,                       \
       "what a server acknowledges, promises or relies on is on its disk, and a crash does not take it away",           \
       "Zab (DSN 2011), section IV; ZAB 1.0",                                                                           \
       "After a crash, clients could lose a write or see one that was discarded.")                                      \

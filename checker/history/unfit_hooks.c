@@ -17,8 +17,9 @@ static unsigned hook_of(int64_t observation)
     case OBSERVE_SESSION_EXPIRED:
         return HOOK_EXPIRY;
     case OBSERVE_SNAPSHOT_TAKEN:
-    case OBSERVE_BAD_RESTORE:
         return HOOK_SNAPSHOT;
+    case OBSERVE_BAD_RESTORE:
+        return HOOK_RESTORE;
     case OBSERVE_INVENTORY:
         return HOOK_INVENTORY;
     case OBSERVE_REQUEST_STALLED:
