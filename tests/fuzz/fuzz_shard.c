@@ -23,7 +23,8 @@ static void merge_guards(const uint8_t *data, size_t size)
 {
     char valid[] = "{'result':'same','differences':[{'result':'changed','failures':[{'signature':'a'}]}],"
                    "'lost_points':[{'scenario':'a'}],'parts':[{'runs':1}]," OUTCOME ",'shard':{'number':1,'of':2,"
-                   "'common':{'simulation':9},'places':[{'text':'a','line':1,'runs':0,'branches':'01'}]," OUTCOME "}}";
+                   "'common':{'simulation':9},'places':[{'text':'a','line':1,'runs':0,'branches':'01'}]," OUTCOME
+                   ",'unusual':{" OUTCOME "}}}";
     g_autofree char *changed = g_strdup(g_strdelimit(valid, "'", '"'));
     for (size_t i = 0; i + 2 < size; i += 3) {
         changed[(data[i] * 256U + data[i + 1]) % strlen(valid)] = (char)data[i + 2];
