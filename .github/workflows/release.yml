@@ -23,6 +23,10 @@ jobs:
         run: |
           number=$(sim/cmd/package/version.sh number)
           [ "$GITHUB_REF_NAME" = "v$number" ] || { echo "The tag is $GITHUB_REF_NAME, but sim/cmd/package/versions.txt says $number."; exit 1; }
+          if grep '^[0-9].* unreleased$' sim/cmd/package/versions.txt; then
+            echo "Remove 'unreleased' from this row of sim/cmd/package/versions.txt, and tag that commit."
+            exit 1
+          fi
       - run: make package
       - name: Run a scenario from the package
         run: |

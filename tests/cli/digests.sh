@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # tests/cli/digests.sh ZKSIM [rewrite]: the golden digests of (scenario, seed) pairs in tests/data/digests.txt, or in $GOLDEN.
 # Equal digests mean equal runs; `rewrite` writes what this program gets: then read the diff.
-# The file names its version of the simulation, and a digest in it changes only with a higher one.  A new line needs no digest.
+# The file names its version of the simulation.  If a release in versions.txt, or in $VERSIONS, has that version, a
+# digest changes only with a higher one.  A new line needs no digest.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 zksim=$1
@@ -18,10 +19,11 @@ while read -r scenario seed level before; do
     [ -z "$before" ] || [ "$before" = "$digest" ] || changed=$((changed + 1))
 done < <(grep '^[^#]' "$golden") > "$got"
 differences() { diff <(grep '^[^#]' "$golden") "$got"; }
+released() { awk '/^[0-9]/ && $NF != "unreleased" { print $2; exit }' "${VERSIONS:-sim/cmd/package/versions.txt}"; }
 
-if [ "$changed" != 0 ] && ! [ "$simulation" -gt "$recorded" ]; then
+if [ "$changed" != 0 ] && ! [ "$simulation" -gt "$(released)" ]; then
     differences || true
-    echo "$changed digests differ within simulation $recorded: < golden, > this program." \
+    echo "$changed digests differ within the released simulation $simulation: < golden, > this program." \
         "If that is meant, 'make golden' will raise SIMULATION_VERSION and renew them" >&2
     exit 1
 fi

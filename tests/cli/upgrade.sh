@@ -16,19 +16,24 @@ silent() { cat "$scratch/out" "$scratch/err" > "$scratch/last" && expect_status 
 expect 0 "simulation $now" "$zksim" --version
 expect_status 0 test "$("$zksim" --version 2> /dev/null | wc -l)" = 1
 
-# The golden digests change only with it.
+# The golden digests change only with it, once it is released.
 golden() { printf '# simulation %s\n%s 1 ops %s\n' "$1" scenarios/3pc-partition.scn "$2" > "$scratch/golden"; }
-digests() { GOLDEN=$scratch/golden tests/cli/digests.sh "$zksim" "$@"; }
+digests() { GOLDEN=$scratch/golden VERSIONS=$scratch/versions tests/cli/digests.sh "$zksim" "$@"; }
+released() { printf '%s\n' "2.1.0 $now 1 1 1 1 unreleased" "2.0.0 $1 1 1 1 1" > "$scratch/versions"; }
+released "$now"
 golden "$now" 0123456789abcdef
 expect 1 'raise SIMULATION_VERSION' digests
 expect 1 'raise SIMULATION_VERSION' digests rewrite
 expect 0 0123456789abcdef cat "$scratch/golden"
-golden $((now - 1)) 0123456789abcdef
-expect 1 "see 'make golden'" digests
-expect_status 0 digests rewrite
-expect 0 'as recorded' digests
 golden "$now" ''
 expect_status 0 digests rewrite
+released $((now - 1))
+for recorded in $((now - 1)) "$now"; do
+    golden "$recorded" 0123456789abcdef
+    expect 1 "see 'make golden'" digests
+    expect_status 0 digests rewrite
+    expect 0 'as recorded' digests
+done
 
 # ---- what is saved carries it ----
 scenario flawed 'flaw notify-after-reply' 'clients 2' 'workload mixed' 'run for 2s' 'expect violated watch-before-state'

@@ -19,20 +19,12 @@ step() {
 
 version() { sed -n 's/^#define SIMULATION_VERSION //p' $version_file; }
 
-# Another simulation is another minor version of zksim.
-add_version() {
-    local table=sim/cmd/package/versions.txt major minor formats
-    IFS='. ' read -r major minor _ _ formats < <(grep '^[0-9]' $table)
-    sed -i "/^# version /a $(printf '%-10s %-11s %s' "$major.$((minor + 1)).0" "$(version)" "$formats")" $table
-}
-
 digests() {
     local said
     said=$(tests/cli/digests.sh build/zksim rewrite 2>&1) && return
     echo "$said"
     [[ $said == *'raise SIMULATION_VERSION'* ]] || return 1
-    sed -i "s/^\(#define SIMULATION_VERSION\) .*/\1 $(($(version) + 1))/" $version_file
-    add_version
+    tests/tools/raise_simulation.sh || return
     make -s -j"$(nproc)" all "$run_tests" && tests/cli/digests.sh build/zksim rewrite
 }
 
