@@ -15,8 +15,12 @@ sweeps() {
 # chaos-commit draws its time, and a shrunk regression has chosen it for one seed.  Only Apache's server empties a snapshot.
 # In chaos-storage, a server may see no TRUNC, or no restart after its settings have changed.
 sweeps_strictly() { # SEEDS SCENARIO...
-    expect 1 'runs, ' "$zksim" sweep "${@:2}" --seeds "$1" --strict -j "$(nproc)"
-    grep '^FAILED' "$scratch/out" > "$scratch/failed"
+    local status=0
+    "$zksim" sweep "${@:2}" --seeds "$1" --strict -j "$(nproc)" > "$scratch/swept" 2> "$scratch/said" || status=$?
+    sed -n '/^FAILED/p' "$scratch/swept" > "$scratch/failed"
+    expect 0 'runs, ' cat "$scratch/swept"
+    [ $status = "$(grep -c -m 1 . "$scratch/failed" || true)" ] ||
+        failed "status $status does not fit the runs that failed" "$scratch"/{said,swept}
     expect_status 1 grep -Ev -e '^FAILED scenarios/chaos-storage\.scn seed [0-9]+: [1-6] warnings?$' \
         -e '^FAILED scenarios/(apache/rewritten-snapshot|chaos-commit|regressions/(commit-without-quorum|zk-3911|zk-4712))\.scn seed [0-9]+: [12] warnings?$' \
         "$scratch/failed"
