@@ -28,10 +28,12 @@ static GPtrArray *list_folder(const char *folder, GError **error)
     return paths;
 }
 
+#define LABS "/labs"
+
 /* A lab's scenarios need a student's file. */
 static bool is_for_labs(const char *path)
 {
-    return g_str_has_suffix(path, "/labs");
+    return g_str_has_suffix(path, LABS);
 }
 
 /* What is written for the explorer would break other expectations when simulated, and not everybody has the library libraft.
@@ -310,6 +312,31 @@ static bool refuse_misspelt(const char *path, GError **error)
     return near != NULL;
 }
 
+/* Whether load_library() could give a scenario this name. */
+static bool may_be_listed(const char *name)
+{
+    g_autofree char *path = g_strconcat("/", name, NULL);
+    return strstr(path, "/./") == NULL && strstr(path, "/../") == NULL && strstr(path, "//") == NULL &&
+           strstr(path, LABS "/") == NULL && strstr(path, "/" OUTPUT_STAGING) == NULL;
+}
+
+/* What choose() would give for a full name, or NULL if only the list can tell.  Listing the library takes longer than a
+ * short run, and a campaign asks for each seed. */
+static char *find_exactly(const struct wanted *wanted)
+{
+    if (!may_be_listed(wanted->name) || (wanted->explores && !wanted->is_whole && !is_explored(wanted->name))) {
+        return NULL;
+    }
+    g_auto(GStrv) folders = library_folders();
+    for (char **folder = folders; *folder != NULL; folder++) {
+        g_autofree char *path = g_strconcat(*folder, "/", wanted->name, ".scn", NULL);
+        if (g_file_test(path, G_FILE_TEST_EXISTS | G_FILE_TEST_IS_SYMLINK) && !g_file_test(path, G_FILE_TEST_IS_DIR)) {
+            return g_steal_pointer(&path);
+        }
+    }
+    return NULL;
+}
+
 char *scenario_find(const char *name, bool explores, GError **error)
 {
     char *file = g_strdup_printf("%s.scn", name);
@@ -321,15 +348,14 @@ char *scenario_find(const char *name, bool explores, GError **error)
         return file;
     }
     g_free(file);
-    GPtrArray *library = load_library(error);
-    if (library == NULL) {
-        return NULL;
-    }
     bool is_whole = g_str_has_prefix(name, LIBRARY "/");
     struct wanted wanted = {name, without_suffix(is_whole ? name + strlen(LIBRARY "/") : name), is_whole, explores};
-    char *path = choose(library, &wanted, error);
+    char *path = find_exactly(&wanted);
+    if (path == NULL) {
+        g_autoptr(GPtrArray) library = load_library(error);
+        path = library == NULL ? NULL : choose(library, &wanted, error);
+    }
     g_free(wanted.name);
-    g_ptr_array_free(library, TRUE);
     return path;
 }
 
@@ -387,7 +413,7 @@ char *scenario_to_type(const char *path)
     char *folder = installed_path(LIBRARY);
     bool is_inside = folder != NULL && g_str_has_prefix(path, folder) && path[strlen(folder)] == '/';
     char *name = is_inside ? without_suffix(path + strlen(folder) + 1) : NULL;
-    char *found = name == NULL ? NULL : scenario_find(name, false, NULL);
+    char *found = name == NULL || !may_be_listed(name) ? NULL : scenario_find(name, false, NULL);
     char *typed = g_strdup(found != NULL && strcmp(found, path) == 0 ? name : path);
     g_free(found);
     g_free(name);

@@ -33,6 +33,33 @@ expect 0 "$lost" cat "$scratch/unread"
 expect 3 "$lost" sh -c "'$zksim' run '$short' --history '$scratch/closed.db' >&-"
 expect 0 'as expected' "$zksim" check "$scratch/closed.db"
 
+# ---- no folder is listed for each seed ----
+gcc -shared -fPIC -o "$scratch/listings.so" -x c - << 'PROGRAM'
+#include <dirent.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+DIR *opendir(const char *path)
+{
+    FILE *log = fopen(getenv("LISTINGS"), "a");
+    fprintf(log, "%s\n", path);
+    fclose(log);
+    int folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return folder < 0 ? NULL : fdopendir(folder);
+}
+PROGRAM
+listings() { # STATUS ARGUMENT...: how many folders of the library zksim lists, when it runs outside the clone
+    : > "$scratch/listings"
+    with_status "$1" env -C "$scratch" LISTINGS="$scratch/listings" LD_PRELOAD="$scratch/listings.so" \
+        ASAN_OPTIONS="$ASAN_OPTIONS:verify_asan_link_order=0" "$zksim" "${@:2}" > /dev/null 2>&1
+    awk '/scenarios/ { count++ } END { print count + 0 }' "$scratch/listings"
+}
+lists_as_often() { expect 0 "$(listings "$@" -j1 --seeds 1..5)" listings "$@" -j1 --seeds 1..50; }
+expect_status 0 test "$(listings 0 list scenarios)" -gt 0
+lists_as_often 0 sweep 3pc-partition
+lists_as_often 1 sweep 3pc-partition --regression --format json
+lists_as_often 0 compare 3pc-partition --base "$zksim"
+
 # ---- shards ----
 flawed="--flaw notify-after-reply"
 shard() { # STATUS FILE 'SCENARIO...' SEEDS K/M

@@ -70,7 +70,16 @@ static void add_junit_error(GString *out, const char *class_name, const char *na
 void sweep_describe(const struct sweep_job *job, const struct scenario *scenario, const struct record *record,
                     struct sweep_answer *answer)
 {
+    for (guint i = 0; record != NULL && i < record->warnings->len; i++) {
+        g_autofree char *text = record_copy(record, record_warning_at(record, i)->text);
+        if (g_str_has_suffix(text, APACHE_OLD_RELEASE_NOTE)) {
+            g_string_printf(answer->texts[SWEEP_TEXT_NOTE], "%s\n", text);
+        }
+    }
     g_autofree char *unmet = outcome_why(&answer->outcome);
+    if (record != NULL && *unmet == '\0' && job->options->format != FORMAT_JSON && !job->wants_junit) {
+        return; /* nothing more is printed of this run */
+    }
     g_autofree char *repeat = repeat_of_run(answer->path, answer->seed, job->options);
     if (*unmet != '\0') {
         log_failure(answer->path, answer->seed, unmet, repeat, answer->texts[SWEEP_TEXT_LOG]);
@@ -82,12 +91,6 @@ void sweep_describe(const struct sweep_job *job, const struct scenario *scenario
             add_json_of_no_run(answer, answer->texts[SWEEP_TEXT_JSON]);
         }
         return;
-    }
-    for (guint i = 0; i < record->warnings->len; i++) {
-        g_autofree char *text = record_copy(record, record_warning_at(record, i)->text);
-        if (g_str_has_suffix(text, APACHE_OLD_RELEASE_NOTE)) {
-            g_string_printf(answer->texts[SWEEP_TEXT_NOTE], "%s\n", text);
-        }
     }
     const struct report_of_saved saved = {.simulation = simulation_of_scenario(scenario)};
     g_autofree char *drawn = drawn_settings_text(scenario, &job->options->settings, answer->seed);
