@@ -1,6 +1,9 @@
 #include "sim/run/ensemble.h"
 #include "sim/run/plugin_reader.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 #include "protocol/base/ensure.h"
 #include "protocol/client/client.h"
 #include "protocol/flaw_history.h"
@@ -702,11 +705,23 @@ static void prepare_servers(struct ensemble *ensemble)
     }
 }
 
+/* All zero except the plan's assignments, of which workload_plan_install() sets those that it uses.  Clearing their two
+ * megabytes would take a fifth of a short run, and the program's malloc() would give them huge pages. */
+static struct ensemble *empty_ensemble(void)
+{
+    struct ensemble *ensemble = aligned_alloc(_Alignof(struct ensemble), sizeof *ensemble);
+    ensure_memory(ensemble);
+    size_t begin = offsetof(struct ensemble, plan.assignments), end = begin + sizeof ensemble->plan.assignments;
+    memset(ensemble, 0, begin);
+    memset((char *)ensemble + end, 0, sizeof *ensemble - end);
+    return ensemble;
+}
+
 /* The nodes and what they do, before the world starts. */
 static struct ensemble *make_ensemble(const struct scenario *scenario, const struct simulation_options *options,
                                       bool timeless, GError **error)
 {
-    struct ensemble *ensemble = g_new0(struct ensemble, 1);
+    struct ensemble *ensemble = empty_ensemble();
     struct flaws flaws = simulation_first_flaws(scenario, options);
     ensemble->named_flaws = scenario->flaws;
     flaws_add(&ensemble->named_flaws, &options->flaws);
@@ -827,5 +842,5 @@ void ensemble_free(struct ensemble *ensemble)
     g_string_chunk_free(ensemble->names);
     g_ptr_array_unref(ensemble->jars);
     g_array_free(ensemble->scripts, TRUE);
-    g_free(ensemble);
+    free(ensemble);
 }
