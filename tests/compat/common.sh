@@ -55,6 +55,13 @@ find_kazoo() {
     return 1
 }
 
+# skip_part REASON: ends a part that cannot run here, and so keeps none of its results.
+skip_part() {
+    echo "SKIPPED: $1"
+    touch "$shared/partial"
+    exit 0
+}
+
 # end_part: the last line of each part.  check.sh adds up the checks.
 end_part() {
     conclude "$(basename "$0" .sh)"

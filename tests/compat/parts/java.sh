@@ -5,8 +5,7 @@
 cd "$samples/java" || exit 2
 zookeeper=/usr/share/java/zookeeper.jar
 if ! command -v javac > /dev/null || [ ! -e $zookeeper ]; then
-    echo "SKIPPED: Java, because a JDK or ZooKeeper's jar is not installed"
-    exit 0
+    skip_part "Java, because a JDK or ZooKeeper's jar is not installed"
 fi
 
 compile=(javac -J-XX:TieredStopAtLevel=1 -proc:none)
@@ -16,8 +15,22 @@ want_status 0 zksim try --write-jar repository
 want_status 0 "${compile[@]}" -d classes -cp repository/zksim/zksim/1/zksim-1.jar:$zookeeper Every.java
 want 0 'as expected' zksim run every.scn --strict
 want 0 'accepted bug replaced-container' zksim run accepted.scn --apache $zookeeper --strict
+want 0 'as expected' env ZKSIM_JAVA_HEAP=256MiB zksim run held.scn --strict
+keep sweep-known.json 1 zksim sweep point.scn --seeds 1..1 -j 1 --format json
+also '"known_bug": "zk-2332"' # only a crash at that point leaves a log without a header
+
+server=org/apache/zookeeper/server
+cp $zookeeper edited.jar
+want_status 0 jar --extract --file edited.jar $server/DataTree.class
+want_status 0 java -XX:TieredStopAtLevel=1 -cp /usr/share/java/asm.jar:/usr/share/java/asm-tree.jar \
+    "$compat/../java/Edit.java" $server 'DataTree.setData skips setMzxid'
+want_status 0 jar --update --file edited.jar $server/DataTree.class
+keep guard-jars.json 1 zksim guard written.scn --apache edited.jar --base $zookeeper --only scenarios --no-shrink \
+    -j 1 --format json
+also 'DataTree.setData'
 
 # A JVM takes seconds, so these only show that the option is read.
+want 2 'ZKSIM_JAVA_HEAP' env ZKSIM_JAVA_HEAP=1MiB zksim run held.scn
 want 2 'absent.jar' zksim try --class-path absent.jar --junit -D a=b --property c=d Every
 want 2 'absent.jar' zksim try --apache absent.jar --class-path classes:zksim-1.jar:$zookeeper Every
 want 2 'absent.jar' zksim assess calm --apache absent.jar

@@ -9,11 +9,14 @@ mv out offered
 read_lines "$compat/words/names.txt"
 for line in "${lines[@]}"; do
     # A first word with a dot is the name of a result.  If only some parts ran, it may not have been made.
-    [[ -n $COMPAT_PARTS && ${line%% *} = *.* && ! -e $results/${line%% *} ]] || echo "$line"
+    [[ -e $shared/partial && ${line%% *} = *.* && ! -e $results/${line%% *} ]] || echo "$line"
 done > released
-[ -z "$COMPAT_PARTS" ] || echo "names: $((${#lines[@]} - $(wc -l < released))) are left out, because no part made their results"
+[ ! -e "$shared/partial" ] ||
+    echo "names: $((${#lines[@]} - $(wc -l < released))) are left out, because no part made their results"
 if grep -vxFf offered released > lost; then
     failed "$(wc -l < lost) names are gone" lost
+elif [[ -n ${COMPAT_NAMES:-} && -e $shared/partial ]]; then
+    failed 'COMPAT_NAMES needs all parts, and one was skipped'
 elif [[ -n ${COMPAT_NAMES:-} && ! -s $tally/failures ]]; then
     cp offered "$COMPAT_NAMES"
 fi
