@@ -88,7 +88,7 @@ static bool make_change(const struct settings *now, const struct candidate *cand
             grant_session(now, value, &change->settings);
         }
     }
-    return memchr(change->settings.given, true, sizeof change->settings.given) != NULL;
+    return memchr(change->settings.given, 1, sizeof change->settings.given) != NULL;
 }
 
 static int64_t length_ns(const struct settings *settings, enum setting setting)

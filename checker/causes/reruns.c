@@ -48,7 +48,10 @@ static void work(void *self, const void *question, GString *answer)
     struct scenario scenario = *reruns->scenario;
     scenario.run_for_ns += change->longer_ns;
     g_autoptr(GArray) faults = g_array_copy(scenario.faults);
-    struct settings settings = reruns->options->settings == NULL ? (struct settings){0} : *reruns->options->settings;
+    struct settings settings = {0};
+    if (reruns->options->settings != NULL) {
+        settings = *reruns->options->settings;
+    }
     struct flaws flaws = reruns->options->flaws;
     if (change->left_out == WITHOUT_FAULT) {
         scenario.faults = g_array_remove_index(faults, change->which);

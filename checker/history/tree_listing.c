@@ -229,7 +229,9 @@ static void add_name(GString *text, const struct entry *entry)
 static char *describe(const struct entry *a, const struct entry *b, const char *const where[2], int aspect)
 {
     GString *text = g_string_new(NULL);
-    add_name(text, a != NULL ? a : b);
+    const struct entry *either = a != NULL ? a : b;
+    ensure(either != NULL);
+    add_name(text, either);
     if (a == NULL || b == NULL) {
         g_string_append_printf(text, " exists %s, but not %s", where[a == NULL], where[a != NULL]);
         return g_string_free(text, FALSE);

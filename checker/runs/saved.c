@@ -12,7 +12,7 @@ void saved_tell(const char *file, uint32_t saved)
     }
     char *name = printable_line(file);
     fprintf(stderr,
-            "zksim: %s was saved by %s zksim, with simulation %u; this one has simulation %u and may run it "
+            "zksim: %s was saved by %s zksim, with simulation %u; this one has simulation %d and may run it "
             "differently\n",
             name, saved < SIMULATION_VERSION ? "an older" : "a newer", saved, SIMULATION_VERSION);
     g_free(name);

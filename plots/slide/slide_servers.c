@@ -93,6 +93,7 @@ static void follow_loss(struct story *story, int64_t zxid, int32_t server, uint6
 static char *name_transaction(const struct story *story, const struct effect *transaction)
 {
     bool has_failed = transaction->type == OP_ERROR && transaction->call != NULL;
+    /* cppcheck-suppress nullPointerRedundantCheck ; has_failed implies a call */
     const char *type = opcode_name(has_failed ? transaction->call->opcode : transaction->type);
     GString *name = g_string_append(g_string_new(has_failed ? "a failed " : ""), type == NULL ? "error" : type);
     if (transaction->call != NULL && transaction->call->path.length > 0) {

@@ -57,7 +57,8 @@ static struct extent find_in_heap(const struct heap *heap, uint64_t address)
     /* A library's stray write may have damaged the table. */
     struct extent found = find_in(address, octets, octets, end <= heap->arena->used ? block->size : 0);
     found.is_block = found.octets == octets;
-    return block->is_freed ? (struct extent){.is_freed = found.octets != NULL} : found;
+    struct extent freed = {.is_freed = found.octets != NULL};
+    return block->is_freed ? freed : found;
 }
 
 /* Between two steps, the node's variables are in its copy and not at their addresses. */

@@ -76,7 +76,7 @@ struct member {
 static bool member_of(const struct record *record, const struct seen *seen, size_t index, struct member *member)
 {
     const struct operation_row none = {.stat = -1}, *row = seen->operation != NULL ? seen->operation : &none;
-    const struct stat_row stat = row->stat < 0 ? (struct stat_row){0} : *record_stat_at(record, row->stat);
+    const struct stat_row no_stat = {0}, stat = row->stat < 0 ? no_stat : *record_stat_at(record, row->stat);
     const struct member members[] = {{"path", .text = record_octets(record, seen->path)},
                                      {"new path", .text = record_octets(record, row->result_path)},
                                      {"version", .number = stat.version},

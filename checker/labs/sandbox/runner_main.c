@@ -172,7 +172,8 @@ static _Noreturn void compile(const char *source, const char *address, bool is_s
     own.remote.open = program_open;
     plugin_remote = &own.remote;
     compile_refuse_foreign_files();
-    const struct plugin_program *program = (is_sanitized ? program_load_sanitized : program_load)(source, &error);
+    const struct plugin_program *program =
+        is_sanitized ? program_load_sanitized(source, &error) : program_load(source, &error);
     if (program == NULL) {
         transcript_put_number(own.out,
                               (error->domain == PROGRAM_ERROR ? (uint64_t)error->code : PROGRAM_ERROR_FILE) + 1);

@@ -16,7 +16,8 @@ static int64_t least_length_ns(const GArray *phases, struct period period)
     g_autoptr(GArray) lengths = g_array_new(FALSE, FALSE, sizeof(int64_t));
     for (guint i = 0; i < phases->len; i++) {
         const struct outage_phase *phase = &g_array_index(phases, struct outage_phase, i);
-        g_array_append_vals(lengths, &(int64_t){phase->until_ns - phase->from_ns}, 1);
+        int64_t length_ns = phase->until_ns - phase->from_ns;
+        g_array_append_val(lengths, length_ns);
     }
     g_array_sort(lengths, order_int64);
     int64_t brief_ns =

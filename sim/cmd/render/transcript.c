@@ -141,7 +141,7 @@ void answers_transcript(GString *out, const struct record *record, bool is_whole
     static const struct text_column columns[] = {
         {.heading = "time", .is_right = true}, {.heading = "who"}, {.heading = "what"}};
     g_autofree bool *has_script = script_clients(record);
-    if (memchr(has_script, true, record->nodes->len) == NULL) {
+    if (memchr(has_script, 1, record->nodes->len) == NULL) {
         return;
     }
     g_autoptr(GArray) entries = g_array_new(FALSE, FALSE, sizeof(struct entry));

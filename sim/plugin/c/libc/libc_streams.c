@@ -172,6 +172,7 @@ static int node_fclose(struct stream *self)
         return 0;
     }
     check_open(self, "fclose");
+    /* cppcheck-suppress nullPointerRedundantCheck ; check_open() does not return for NULL */
     int result = self->functions.close == NULL ? 0 : self->functions.close(self->cookie);
     heap_release(self, CALLER);
     return result;
