@@ -13,6 +13,14 @@ if [ -n "$tree" ] && grep -qsx "passed .* $tree" "$record.result"; then
 fi
 rm -rf "$record".{result,reports}
 watch_sanitizers "$(realpath -m "$record.reports")"
+# A target shows the progress of its builds.  What a test builds stays in its log.
+if [[ $name != make/* ]]; then
+    unset ZKSIM_PROGRESS_FD
+    exec 9>&-
+elif [ -z "${ZKSIM_PROGRESS_FD:-}" ]; then
+    export ZKSIM_PROGRESS_FD=9
+    exec 9>&2
+fi
 
 result=passed TIMEFORMAT='%0R %3U %3S'
 times=$({ time "$@" > "$record.log" 2>&1 < /dev/null; } 2>&1) || result=FAILED

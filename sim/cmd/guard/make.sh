@@ -55,7 +55,8 @@ build_base() {
         echo "make guard: building BASE, ${commit:0:10}" >&2
         git archive "$commit" | tar -x -m -C $kept
         # The warnings of BASE are not about this change.
-        build $kept 2> $kept/log || refuse "BASE=$base does not compile; $kept/log says why"
+        ZKSIM_PROGRESS_FD=9 build $kept 9>&2 2> $kept/log ||
+            refuse "BASE=$base does not compile; $kept/log says why"
     fi
     echo "$commit" > $kept/commit
 }

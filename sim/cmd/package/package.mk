@@ -26,7 +26,7 @@ install:
 	@$(SUDO_TO_INSTALL); \
 	$(SETUP) $(BUILD_PACKAGES) $$([ -n "$$sudo" ] || echo --optional) $(USED_PACKAGES) $(INSTALL_PACKAGES) && \
 	$(SUBMAKE) $(FASTEST) $(B)/libzksim.a $$(command -v help2man > /dev/null && echo build/man/zksim.1) && \
-	$$sudo $(MAKE) -s --no-print-directory install-files DESTDIR='$(DESTDIR)' PREFIX='$(PREFIX)' \
+	$$sudo $(SUBMAKE) install-files DESTDIR='$(DESTDIR)' PREFIX='$(PREFIX)' \
 	    ZSH_COMPLETIONS='$(ZSH_COMPLETIONS)' B='$(B)' FASTEST='$(FASTEST)'
 	@echo "installed: $(DESTDIR)$(PREFIX)/bin/zksim"
 
@@ -71,6 +71,7 @@ package: setup-package
 	@version=sim/cmd/package/version.sh; printf 'zksim (%s) unstable; urgency=medium\n\n  * %s\n\n -- %s  %s\n' \
 	    "$$($$version number)" "Version $$($$version)." "$$(sed -n 's/^Maintainer: //p' $(PACKAGED)/debian/control)" "$$($$version date)" \
 	    > $(PACKAGED)/debian/changelog
-	@cd $(PACKAGED) && env -u MAKEFLAGS -u MAKELEVEL dpkg-buildpackage -b -us -uc > ../log 2>&1 || { tail -20 ../log >&2; exit 1; }
+	@cd $(PACKAGED) && env -u MAKEFLAGS -u MAKELEVEL ZKSIM_PROGRESS_FD=9 \
+	    dpkg-buildpackage -b -us -uc 9>&2 > ../log 2>&1 || { tail -20 ../log >&2; exit 1; }
 	@lintian --allow-root --fail-on error,warning build/package/*.deb
 	@ls build/package/*.deb
