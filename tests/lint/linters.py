@@ -1,0 +1,111 @@
+"""The linters, with their commands and files.  lint.py runs them, and lint.mk passes the compiler's options."""
+import os
+import shlex
+from typing import NamedTuple
+
+TOGETHER = 0
+
+
+class Linter(NamedTuple):
+    command: str  # for the shell; "$@" are the files
+    files: str  # git's pathspecs
+    batch: int = TOGETHER  # how many files one call gets; TOGETHER if the result of one file depends on the others
+    reads: str = ""  # pathspecs of its settings, and of other files that decide each result
+    version: str = ""  # the command that prints the tool's version
+    c_options: str = ""  # with these, the compiler finds the headers of a file
+
+
+def within(folders: str, pattern: str) -> str:
+    return " ".join(f"{folder}/{pattern}" for folder in folders.split())
+
+
+PRODUCT = "protocol sim checker plots"
+NO_FIXTURES = ":!tests/data :!tests/compat"
+ALL_C = f"*.[ch] {NO_FIXTURES}"
+RUNTIME = "sim/plugin/c/inside"
+HOSTED_C = f"-std=c11 -I. -D_DEFAULT_SOURCE '-DZKSIM_VERSION=\"\"' {os.environ['LINT_CFLAGS']}"
+SCENARIO_C = f"-std=gnu11 -I {RUNTIME} -isystem build/c-client/include"
+
+with open("tests/lint/older.txt", encoding="utf-8") as older:
+    NO_OLDER = " ".join(":!" + path for path in [*shlex.split(older.read(), comments=True), "tests/compat/samples"])
+
+# Debian lacks the jars for scenarios/programs/systems.
+JAVA_USERS = "scenarios/*.java tests/java/*.java tests/apache/CuratorBugs.java"
+
+
+def tidy(files: str, c_options: str, checks: str = "") -> Linter:
+    return Linter(f'clang-tidy --quiet {checks} "$@" -- {c_options}', files, 1, ".clang-tidy", "clang-tidy --version",
+                  c_options)
+
+
+CPPCHECK_SUPPRESSED = [
+    # These mistake the macros of uthash and GLib, ensure(!"text"), and pointers inside structs given by value.
+    "uninitvar", "ctuuninitvar", "incorrectStringBooleanError", "returnDanglingLifetime", "nullPointerArithmetic",
+    # POSIX makes NULL a pointer.
+    "varFuncNullUB",
+    # Two false alarms in older files: a loop that always runs, and a positive constant.
+    "nullPointer:checker/explore/search/search_guided.c", "invalidPrintfArgType_uint:sim/cmd/main.c",
+]
+
+
+def cppcheck(files: str, c_options: str, options: str) -> Linter:
+    command = ("cppcheck --quiet --std=c11 --enable=warning,portability --error-exitcode=1 --inline-suppr "
+               "-D__x86_64__ --include=tests/lint/cppcheck.h "
+               "--include=/usr/include/$(gcc -print-multiarch)/sys/queue.h "
+               + "".join(f"--suppress={check} " for check in CPPCHECK_SUPPRESSED) + options + ' "$@"')
+    return Linter(command, files, 1, "tests/lint/cppcheck.h", "cppcheck --version", c_options)
+
+
+def mypy(files: str, batch: int = TOGETHER, options: str = "--ignore-missing-imports") -> Linter:
+    """Calls take turns, because they share the cache."""
+    return Linter("MYPYPATH=sim/live/python flock build/lint/mypy.lock "
+                  f'mypy --no-error-summary --cache-dir=build/mypy --strict {options} "$@"',
+                  files, batch, "sim/live/python/zksim.py", "mypy --version")
+
+
+# NODE_PATH: a Node.js that is not Debian's does not look where Debian keeps eslint's modules.
+ESLINT = "NODE_PATH=/usr/share/nodejs eslint"
+
+# The cheapest come first.
+LINTERS = {
+    "structure-manifest": Linter("tests/tools/manifest.py check", "tests"),
+    "structure-architecture": Linter("tests/lint/architecture.sh", "."),
+    "structure-sentences": Linter("tests/lint/sentences.sh", "*.c tests/lint"),
+    "structure-columns": Linter("tests/lint/columns.sh", "."),
+    "structure-mutants": Linter("tests/lint/mutants.py", "."),
+    "structure-header-names": Linter("tests/lint/header_names.sh", "*.[ch] tests/lint"),
+    "structure-links": Linter("tests/lint/links.sh", "."),
+    "structure-layers": Linter("tests/lint/layers.sh", "*.[ch] tests/lint"),
+    # clang overlooks reserved names in prototypes.
+    "reserved-names": Linter("""! grep -HnE '[ *]__[a-z0-9_]*[a-z0-9][,)[]' "$@" """, ALL_C, 500),
+    "format": Linter('clang-format --dry-run -Werror "$@"', ALL_C, 50, ".clang-format", "clang-format --version"),
+    "scripts-flake8": Linter('flake8 --jobs 1 "$@"', f"*.py {NO_OLDER}", 40, ".flake8", "flake8 --version"),
+    "scripts-shellcheck": Linter('shellcheck --external-sources --format gcc "$@"', f"*.sh *.bash .ci/run {NO_OLDER}",
+                                 4, "tests/support/*.sh */common.sh *.shellcheckrc", "shellcheck --version"),
+    "scripts-eslint": Linter(f'{ESLINT} --format unix "$@"', "plots/page/*.js", 20, ".eslintrc.json",
+                             f"{ESLINT} --version"),
+    "scripts-tsc": Linter('tsc --checkJs --noEmit --strict --target es2021 --lib es2021,dom,dom.iterable "$@"',
+                          "plots/page/*.js", version="tsc --version"),
+    "scripts-mypy-host": mypy("sim/live/python/zksim.py sim/plugin/python/zksim_host/*.py scenarios/protocols/*.py"),
+    "scripts-mypy-programs": mypy("scenarios/programs/*.py"),
+    # The files of a lab have one name, so mypy cannot take two at once.
+    "scripts-mypy-labs": mypy("scenarios/labs/*/python/*/*.py", 1, options=""),
+    "scripts-mypy-kazoo-labs": mypy("scenarios/labs/*.py :!scenarios/labs/*/python/*/*.py", 1),
+    "java-checkstyle": Linter('checkstyle -c tests/lint/checkstyle.xml "$@"',
+                              within("sim/plugin/java scenarios/programs tests/java", "*.java")
+                              + " tests/apache/CuratorBugs.java", 200, "tests/lint/checkstyle.xml",
+                              "checkstyle --version"),
+    "java-javac": Linter('tests/lint/javac.sh "$@"', f"{JAVA_USERS} :!*/systems/*",
+                         reads="sim/plugin/java tests/lint/javac.sh", version="javac -version"),
+    # cppcheck takes `.number = ++number` in an initialiser for two changes of one variable.
+    "cppcheck-scenarios": cppcheck("scenarios/*.c", SCENARIO_C, f"--suppress=unknownEvaluationOrder -I {RUNTIME}"),
+    "tidy-scenarios": tidy("scenarios/*.c", SCENARIO_C),
+    # CI compiles only a part of the product with clang, so its warnings are asked for here.
+    "tidy-product": tidy(f"{within(PRODUCT, '*.c')} :!{RUNTIME}",
+                         f"{HOSTED_C} {os.environ['LINT_WARNINGS']} -Wno-unknown-warning-option",
+                         "'--checks=clang-diagnostic-*'"),
+    # tests/apache needs the headers of Apache's client, and is left to the compiler.
+    "tidy-tests": tidy(f"tests/*.c {RUNTIME}/*.c {NO_FIXTURES} :!tests/apache", HOSTED_C),
+    # The protocols in tests/data make mistakes on purpose.
+    "cppcheck-hosted": cppcheck("*.c :!scenarios :!tests/compat :!tests/data/*/*", HOSTED_C, "-I."),
+}
