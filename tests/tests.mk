@@ -6,6 +6,7 @@ TESTS := $(shell find tests -name '*.c' -not -path 'tests/data/*' -not -path 'te
 # The tests check each node after each step in every build: with a node.o of their own, which comes before the library's.
 $(B)/checked/node.o: protocol/node.c
 	@mkdir -p $(@D)
+	$(PROGRESS)
 	$(CC) $(CFLAGS) -DZKSIM_CHECK_STEPS -c $< -o $@
 
 SUITE_NAMES := $(patsubst test_%.c,test_suite_%,$(notdir $(sort $(wildcard tests/unit/*/test_*.c))))
@@ -15,17 +16,21 @@ $(B)/suites.o: $(wildcard tests/unit/*/)
 	  echo 'const struct test_suite *const test_suites[] = {$(SUITE_NAMES:%=&%,) 0};'; } | $(CC) -x c -c - -o $@
 
 $(B)/run-tests: $(call objects,$(TESTS)) $(B)/suites.o $(B)/checked/node.o $(LIBRARIES)
+	$(PROGRESS)
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS) -lcunit
 
 $(B)/mt_client: $(B)/tests/apache/mt_client.o
+	$(PROGRESS)
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ -lzookeeper_mt -lpthread
 
 $(B)/conformance_player: $(B)/tests/apache/conformance_player.o $(B)/libsim.a $(B)/libprotocol.a
+	$(PROGRESS)
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
 
 # No fuzz target needs the figures or the explorer.
 $(B)/libfuzzed.a: $(call objects,$(filter-out checker/explore/%,$(CHECKER)))
 $(B)/fuzz_%: $(B)/tests/fuzz/fuzz_%.o $(B)/libfuzzed.a $(B)/libsim.a $(B)/libprotocol.a
+	$(PROGRESS)
 	$(CC) $(OPTIMISE) -fsanitize=fuzzer $(LINK) $^ -o $@ $(HOST_LDLIBS)
 .PRECIOUS: $(B)/%.o
 ifneq ($(MODE),fuzz)
@@ -37,14 +42,14 @@ check-guard: setup setup-guard
 	@tests/tools/changes.sh '$(BUDGET)'
 
 # ---- tests/manifest.txt says what each run has; ONLY='NAME...' takes those tests instead ---------------------------
-LOGS := build/logs
+LOGS := build/logs$(if $(ONLY),/only)
 MANIFEST := tests/tools/manifest.py
 ONE_MAKE := $(MAKE) -s --no-print-directory
 listed = $(or $(shell $(MANIFEST) list $(1)),$(error tests/manifest.txt gives no tests))
 tests_of = $(or $(filter-out make/%,$(or $(ONLY),$(call listed,$(1)))),$(error ONLY names no script or suite))
 # $(call step,RUN,NAME): put before a command, it keeps the command's output and cost.
 step = tests/support/try.sh $(LOGS)/$(1) make/$(2)
-# make check-slow sets TREE, and then the results of before stay.
+# With TREE, the results of before stay.
 forget = $(if $(TREE),:,rm -rf $(LOGS)/$(1))
 # $(call try,RUN,TESTS,PROGRAM): there is one job more than cores, because some tests mostly wait.
 try = $(ONE_MAKE) -j$$(($$(nproc) + 1)) -k -Otarget RUN=$(1) PROGRAM=$(3) SUITES='$(patsubst unit/%,%,$(filter unit/%,$(2)))' \
@@ -54,10 +59,17 @@ PROGRAM := build/zksim
 $(foreach test,installed completion manual lecturers,$(eval ARGUMENT_install/$(test).sh := build/installed/usr))
 ARGUMENT_cli/readme.sh :=
 argument = $(if $(filter undefined,$(origin ARGUMENT_$(1))),$(PROGRAM),$(ARGUMENT_$(1)))
+TRY = $(if $(filter long,$(RUN)),ZKSIM_SLOW=1) tests/support/try.sh $(LOGS)/$(RUN)
 try-unit: FORCE
-	@tests/support/try.sh $(LOGS)/$(RUN) unit $(B)/run-tests $(SUITES)
+	@$(TRY) unit $(B)/run-tests $(SUITES)
+try-unit/%: FORCE
+	@$(TRY) unit/$* $(B)/run-tests $*
+try-make/guard: FORCE
+	@$(call step,$(RUN),guard) build/zksim guard --cpu 12s --out build/failures
+try-make/%: FORCE
+	@$(call step,$(RUN),$*) $(ONE_MAKE) $*
 # A version manager's python3 is a script, which takes longer to start than most tests' own work.
-try_script = PATH=$(CURDIR)/build/test-path:$$PATH tests/support/try.sh $(LOGS)/$(RUN) $(1) \
+try_script = PATH=$(CURDIR)/build/test-path:$$PATH $(TRY) $(1) \
 	env $(addprefix -u ,MAKEFLAGS MAKELEVEL MODE ONLY PROGRAM RUN SUITES TIER TREE) \
 	tests/$(1) $(call argument,$(1))
 $(addprefix try-,$(patsubst tests/%,%,$(wildcard tests/*/*.sh tests/*/*.py tests/apache/bugs/*.py))): try-%: build/test-path/python3 FORCE
@@ -70,16 +82,20 @@ IS_LONG := $(filter long,$(TIER))
 TEST_RUN := $(if $(IS_LONG),long,short)
 TESTED := $(if $(IS_LONG),$(FASTEST),build/zksim)
 # A broken protocol fails most tests, so guard first says what broke.
-test: $(if $(IS_LONG),setup-languages,setup-libraft setup-java) setup-c-client
+test: $(if $(IS_LONG),setup-lint,setup-libraft setup-java) setup-c-client
 	@$(call forget,$(TEST_RUN))
 	@$(call step,$(TEST_RUN),programs) $(ONE_MAKE) test-programs
-	@$(if $(ONLY),,$(call step,$(TEST_RUN),guard) build/zksim guard --cpu 12s --out build/failures)
-	@$(if $(IS_LONG),ZKSIM_SLOW=1) $(call try,$(TEST_RUN),$(call tests_of,$(TEST_RUN)),$(TESTED))
+	@$(if $(ONLY),,$(ONE_MAKE) try-make/guard RUN=$(TEST_RUN))
+	@$(call try,$(TEST_RUN),$(call tests_of,$(TEST_RUN)),$(TESTED))
 test-programs: FORCE
-	@$(SUBMAKE) all $(B)/run-tests purity $(TESTED)
+	@$(SUBMAKE) all $(B)/run-tests purity build/test-path/python3 $(TESTED)
 	@rm -rf build/installed && $(ONE_MAKE) install LTO= DESTDIR=build/installed PREFIX=/usr
 
-.PHONY: quick costs test-coverage
+.PHONY: check quick costs test-coverage
+TIME := 300
+check: setup-lint setup-slow
+	@env $(addprefix -u ,MAKEFLAGS MAKELEVEL FILES MODE ONLY TIER TIME) WERROR=1 tests/tools/check.py '$(TIME)' $(ONLY)
+
 quick: setup
 	@$(SUBMAKE) all $(B)/run-tests
 	@$(call forget,quick)
@@ -119,9 +135,8 @@ in_turn = failed=; for target in $(1); do \
 	echo "== make $$target: $$(($$(date +%s) - start)) s"; done; [ -z "$$failed" ] || { echo "FAILED:$$failed"; exit 1; }
 # $(call beside,TARGETS,TARGETS): two such rows at once, where one of them mostly waits.  The shell hides Ctrl-C from the first.
 beside = trap 'kill 0' INT; ($(call in_turn,$(1))) & ($(call in_turn,$(2))); status=$$?; wait $$! && [ $$status = 0 ]
-# The container's set-up waits for downloads.
 check-long: setup-slow
-	@$(call beside,check-container,long-tests determinism sanitized fuzz)
+	@$(call in_turn,long-tests determinism fuzz sanitized)
 long-tests:
 	@$(ONE_MAKE) test TIER=long
 
@@ -130,14 +145,13 @@ PARTS = $(patsubst make/%,%,$(filter make/%,$(call listed,slow)))
 COMPUTING := many-seeds unflawed-seeds all-sanitized all-builds long-fuzz
 # A test that has passed is not run again until one of these changes, or until all parts have passed.
 SOURCES_HASH = $(shell { echo '$(VERSION) $(APACHE_RELEASE) $(ONLY) $(UNFLAWED_SEEDS) $(OLD_PACKAGE) $(BUDGET)'; \
-	find Makefile README.md .ci .devcontainer checker docs plots protocol scenarios sim tests -name __pycache__ -prune -o -type f -print0 | \
-	sort -z | xargs -0 sha256sum; } | sha256sum | cut -c1-16)
+	$(MANIFEST) tree; } | sha256sum | cut -c1-16)
 check-slow: setup-slow
 	@$(SUBMAKE) all $(B)/run-tests $(FASTEST)
-	@export TREE=$(SOURCES_HASH); \
+	@export TREE=slow-$(SOURCES_HASH); \
 	$(call beside,$(addprefix nice-part-,$(filter $(COMPUTING),$(PARTS))),$(addprefix part-,$(filter-out $(COMPUTING),$(PARTS)))); \
 	status=$$?; $(MANIFEST) summary $(LOGS)/slow; exit $$status
-	@$(if $(filter file,$(origin PARTS)),find $(LOGS) -name '*.result' -exec sed -i 's/ [^ ]*$$/ /' {} +)
+	@$(if $(filter file,$(origin PARTS)),grep -rl --include='*.result' ' slow-' $(LOGS) | xargs sed -i 's/slow-.*//')
 nice-part-%: FORCE
 	@nice $(ONE_MAKE) part-$*
 part-%: FORCE
@@ -175,6 +189,7 @@ COMPARED_SEEDS := 1..4
 COMPARED := zksim-mixed
 AROUND_SIMULATION := $(patsubst %.c,build/release/%.o,$(COMMANDS) $(PLOTS) $(CHECKER))
 $(B)/zksim-mixed: $(call objects,$(PROTOCOL) $(SIM)) $(AROUND_SIMULATION)
+	$(PROGRESS)
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
 determinism: setup-slow
 	@$(SUBMAKE) $(FASTEST) $(AROUND_SIMULATION)
@@ -194,14 +209,18 @@ check-warnings: setup-libraft
 all-objects: $(call objects,$(COMMANDS) $(PLOTS) $(PROTOCOL) $(SIM) $(CHECKER) $(TESTS) $(wildcard tests/bench/*.c tests/fuzz/*.c))
 
 # The sanitizer's usual quarantine would make every fork slow.
-sanitized all-sanitized: export ASAN_OPTIONS := quarantine_size_mb=16:malloc_context_size=8:$(ASAN_OPTIONS)
+ifeq ($(MODE),asan)
+export ASAN_OPTIONS := quarantine_size_mb=16:malloc_context_size=8:$(ASAN_OPTIONS)
+endif
+sanitized-programs: FORCE
+	@$(SUBMAKE) MODE=asan build/bytecode build/asan/zksim build/asan/run-tests
 sanitized: setup-slow
 	@$(call forget,sanitized)
-	@$(call step,sanitized,programs) $(SUBMAKE) MODE=asan build/bytecode build/asan/zksim build/asan/run-tests
+	@$(call step,sanitized,programs) $(ONE_MAKE) sanitized-programs
 	@MODE=asan $(call try,sanitized,$(call tests_of,sanitized),build/asan/zksim)
 # A sanitizer reserves terabytes of addresses, so no limit on them can be tried.  The others do not take a program.
 all-sanitized: setup-slow
-	@$(SUBMAKE) MODE=asan build/bytecode build/asan/zksim build/asan/run-tests
+	@$(ONE_MAKE) sanitized-programs
 	@$(call forget,$@)
 	@MODE=asan $(call try,$@,$(filter-out cli/memory.sh cli/readme.sh install/%,$(call tests_of,long)),build/asan/zksim)
 
@@ -266,7 +285,7 @@ check-report: setup-browser
 	@$(SUBMAKE) all
 	@tests/cli/browser.py build/zksim build/pages
 
-.PHONY: check-arm64 check-clusters check-container check-trained-container check-libraries check-pythons check-jdks
+.PHONY: check-arm64 check-clusters check-container check-libraries check-pythons check-jdks
 check-arm64: setup
 	@$(SETUP) $(ARM64_PACKAGES)
 	@$(SUBMAKE) all
@@ -293,9 +312,8 @@ check-clusters: setup
 	@$(SUBMAKE) all
 	@$(SUDO) tests/install/clusters.py build/zksim
 
-# Optimisation would triple the cost, so only make check-slow builds the image as its users do.
-check-container check-trained-container: setup-slow
-	@$(SUDO) env WERROR=$(WERROR) tests/install/container.sh $(if $(filter check-container,$@),'LTO= LEVEL=-O0')
+check-container: setup-slow
+	@$(SUDO) env WERROR=$(WERROR) tests/install/container.sh
 
 check-install: setup-slow package
 	@$(SUDO) env OLD_PACKAGE='$(OLD_PACKAGE)' tests/install/package.sh build/package/zksim_*.deb

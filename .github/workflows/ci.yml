@@ -12,7 +12,7 @@ jobs:
       fail-fast: false
       matrix:
         # These are the stages of .ci/run.
-        stage: [lint, long-tests, sanitized, fuzz, determinism, check-container]
+        stage: [lint, long-tests, sanitized, fuzz, determinism]
     env:
       WERROR: 1
       CCACHE_DIR: /var/cache/ccache
@@ -21,7 +21,7 @@ jobs:
     timeout-minutes: 60
     container:
       image: debian:12
-      # debootstrap mounts file systems, and tests leave orphans for an init to reap.
+      # The labs' sandbox mounts file systems, and tests leave orphans for an init to reap.
       options: --privileged --init
     steps:
       # Without git, checkout unpacks an archive; the version and `make lint` need the history.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# tests/install/container.sh ['VARIABLE=VALUE...']: performs the steps of .devcontainer/Dockerfile in a bare Debian of its release, without a container engine.
-# What they install has to keep the golden digests, show the demo and check a lab.  The build gets WERROR and these.
+# tests/install/container.sh: performs the steps of .devcontainer/Dockerfile in a bare Debian of its release, without a container engine.
+# What they install has to keep the golden digests, show the demo and check a lab.  The build gets WERROR.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 # shellcheck source=tests/support/bare_debian.sh
@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../.."
 log=$PWD/build/container.log
 mkdir -p build
 : > "$log"
-environment=("WERROR=${WERROR:-}" "MAKEFLAGS=${1:-}")
+environment=("WERROR=${WERROR:-}")
 folder=/
 
 run() { # COMMAND

@@ -1,22 +1,26 @@
 #!/usr/bin/python3
 """tests/tools/manifest.py: reads and renews tests/manifest.txt, which explains its own columns.
 
-    list RUN                the scripts and unit suites of a run, the dearest first
-    check                   fails if a test has no row or no cost, or if a sum is over its budget
+    list RUN                the scripts and unit suites of a run, in the order in which they start
+    check                   fails if a test has no row or no cost, or if make test is over its budget
+    tree                    a hash of the sources, under which try.sh keeps a result
     summary FOLDER          what the results in a folder of try.sh say, and what was skipped
     renew FOLDER [TEST...]  takes the costs of all tests, or of these, from the results in FOLDER/RUN
 """
+import hashlib
+import os
 import re
+import subprocess
 import sys
 from pathlib import Path
-from typing import NamedTuple
+from typing import NamedTuple, Optional
 
 MANIFEST = Path("tests/manifest.txt")
 TIERS = ["quick", "test", "ci", "slow"]
 COLUMNS = ["short", "long", "sanitized"]
-BUDGETS = {"test": ["short"], "ci": ["long", "sanitized"]}
+CHEAP_SECONDS = 10
 ROW = re.compile(rf"(\S+) +({'|'.join(TIERS)})" + r" +([-?]|\d+(?:\.\d)?)" * len(COLUMNS))
-BUDGET = re.compile(rf"budget +({'|'.join(BUDGETS)}) +(\d+)")
+BUDGET = re.compile(r"budget +test +(\d+)")
 NOT_RUN, NOT_MEASURED = "-", "?"
 # These folders hold no tests, or tests that a row of make/ runs together.
 OTHER_FOLDERS = "bench browser compat/* data fuzz kazoo lint mutants support tools unit".split()
@@ -39,17 +43,41 @@ class Row(NamedTuple):
         return self.tier in {"quick": TIERS[:1], "short": TIERS[:2], "long": TIERS[:3], "slow": TIERS[3:]}[run]
 
 
-def read() -> tuple[dict[str, Row], dict[str, int]]:
+class Result(NamedTuple):
+    has_passed: bool
+    cost: float
+    tree: str
+    time: float
+
+
+def read() -> tuple[dict[str, Row], int]:
     rows: dict[str, Row] = {}
-    budgets = {}
+    budget = 0
     for number, line in enumerate(MANIFEST.read_text(encoding="utf-8").splitlines(), 1):
         if found := BUDGET.fullmatch(line):
-            budgets[found[1]] = int(found[2])
+            budget = int(found[1])
         elif (found := ROW.fullmatch(line)) and found[1] not in rows:
             rows[found[1]] = Row(found[2], dict(zip(COLUMNS, found.groups()[2:])))
         elif line and not line.startswith("#"):
             sys.exit(f"{MANIFEST}:{number}: write a test that has no other row, its tier and {len(COLUMNS)} costs")
-    return rows, budgets
+    return rows, budget
+
+
+def git_files(*arguments: str) -> list[str]:
+    return os.fsdecode(subprocess.check_output(["git", *arguments, "-z"])).split("\0")[:-1]
+
+
+def tree_hash() -> str:
+    """A commit does not change it."""
+    whole = hashlib.sha256()
+    for path in filter(Path.is_file, map(Path, sorted(git_files("ls-files", "-co", "--exclude-standard")))):
+        status = path.stat()
+        whole.update(b"%b %d %d\0%b" % (bytes(path), status.st_mode, status.st_size, path.read_bytes()))
+    return whole.hexdigest()[:16]
+
+
+def file_of(name: str) -> Optional[Path]:
+    return next(MANIFEST.parent.glob(re.sub("^unit/(.*)", r"unit/*/test_\1.c", name)), None)
 
 
 def existing_tests() -> set[str]:
@@ -64,7 +92,7 @@ def existing_tests() -> set[str]:
 
 
 def check() -> list[str]:
-    rows, budgets = read()
+    rows, budget = read()
     tests = existing_tests()
     problems = [f"{name} has no row; add one" for name in sorted(tests - set(rows))]
     for name, row in rows.items():
@@ -73,20 +101,25 @@ def check() -> list[str]:
         if (row.costs["short"] != NOT_RUN) != row.is_in("short") or row.costs["long"] == NOT_RUN:
             problems.append(f"{name}: its tier decides the columns short and long; write ? where it runs, and - elsewhere")
         if row.tier == "slow" and not name.startswith(("make/", "apache/")):
-            problems.append(f"{name}: make check-slow runs only targets and apache/; give it the tier ci, and ask for ZKSIM_SLOW=2 in its long parts")
+            problems.append(f"{name}: make check-slow runs only targets and apache/; give it the tier ci")
         if row.tier != "slow" and NOT_MEASURED in row.costs.values():
             problems.append(f"{name} has no cost; run 'make costs ONLY={name}'")
-    for tier, columns in BUDGETS.items():
-        total = sum(row.cost(column) for row in rows.values() for column in columns if row.tier != "slow")
-        print(f"manifest: the tier {tier} costs {total:.0f} of {budgets[tier]} CPU seconds")
-        if total > budgets[tier]:
-            problems.append(f"the tier {tier} is over its budget; make a test cheaper, or move its volume to a later tier")
+    total = sum(row.cost("short") for row in rows.values())
+    print(f"manifest: the tier test costs {total:.0f} of {budget} CPU seconds")
+    if total > budget:
+        problems.append("the tier test is over its budget; make a test cheaper, or give it the tier ci")
     return problems
 
 
-def results(folder: Path) -> dict[str, tuple[str, float]]:
-    return {str(path.relative_to(folder).with_suffix("")): (path.read_text().split()[0], float(path.read_text().split()[1]))
-            for path in sorted(folder.rglob("*.result"))}
+def result_of(folder: Path, name: str) -> Optional[Result]:
+    path = folder / f"{name}.result"
+    words = path.read_text().split() if path.exists() else []
+    return Result(words[0] == "passed", float(words[1]), "".join(words[2:]), path.stat().st_mtime) if words else None
+
+
+def results(folder: Path) -> dict[str, Result]:
+    names = (str(path.relative_to(folder).with_suffix("")) for path in sorted(folder.rglob("*.result")))
+    return {name: result for name in names if (result := result_of(folder, name))}
 
 
 def log_of(folder: Path, name: str) -> str:
@@ -96,17 +129,17 @@ def log_of(folder: Path, name: str) -> str:
 def summary(folder: Path) -> list[str]:
     found = results(folder)
     skipped = [f"{name}: {line}" for name in found for line in log_of(folder, name).splitlines() if re.search(r"SKIPPED|^OK \(skipped=", line)]
-    failed = [name for name, (result, _) in found.items() if result != "passed"]
+    failed = [name for name, result in found.items() if not result.has_passed]
     for line in skipped + [f"FAILED: {name}" for name in failed]:
         print(line)
     print(f"{len(found) - len(failed)} passed, {len(failed)} failed, {len(skipped)} parts skipped; "
-          f"{sum(cost for _, cost in found.values()):.0f} CPU seconds; the output is in {folder}/")
+          f"{sum(result.cost for result in found.values()):.0f} CPU seconds; the output is in {folder}/")
     return []
 
 
 def measured(folder: Path) -> dict[str, float]:
     """One program runs the unit suites.  If there are several, it prints the cost of each."""
-    costs = {name: cost for name, (result, cost) in results(folder).items() if result == "passed"}
+    costs = {name: result.cost for name, result in results(folder).items() if result.has_passed}
     if "unit" in costs:
         log = log_of(folder, "unit")
         suites = re.findall(r"(?m)^  (\S+) took ([\d.]+) CPU s$", log) or [(name, costs["unit"]) for name in re.findall(r"(?m)^Suite: (\S+)", log)]
@@ -140,9 +173,10 @@ def renew(folder: Path, wanted: list[str]) -> list[str]:
 
 
 def print_list(run: str) -> list[str]:
+    """Cheap tests come first, to fail early.  Then come the dearest, so that no core waits for one at the end."""
     rows, _ = read()
-    names = [name for name, row in rows.items() if row.is_in(run)]
-    print(*sorted(names, key=lambda name: -rows[name].cost(run if run in COLUMNS else "long")))
+    costs = {name: row.cost(run if run in COLUMNS else "long") for name, row in rows.items() if row.is_in(run)}
+    print(*sorted(costs, key=lambda name: (run == "long" and costs[name] > CHEAP_SECONDS, -costs[name])))
     return []
 
 
@@ -152,6 +186,9 @@ def main() -> int:
         problems = print_list(arguments[0])
     elif command == "check":
         problems = check()
+    elif command == "tree":
+        print(tree_hash())
+        problems = []
     elif command == "summary" and len(arguments) == 1:
         problems = summary(Path(arguments[0]))
     elif command == "renew" and arguments:
