@@ -21,10 +21,11 @@ bench: setup
 	@$(FASTEST) bench
 
 .PHONY: bench-beside
-bench-beside: setup-libraft
+bench-beside: setup-libraft setup-java
 	@$(SETUP) $(BENCH_PACKAGES)
 	@$(SUBMAKE) $(FASTEST) $(B)/bench-libraft
-	@tests/bench/beside.py $(B)/bench-libraft $(FASTEST) $(BEFORE)
+	@tests/bench/beside.py $(B)/bench-libraft $(FASTEST) $(BEFORE) \
+	    $(if $(ONLY),--parts $(ONLY)) $(if $(ROUNDS),--rounds $(ROUNDS))
 
 .PHONY: bench-programs
 bench-programs: setup-java

@@ -1,21 +1,28 @@
 #!/usr/bin/python3
-"""tests/bench/beside.py LIBRAFT ZKSIM...: events, seeds and explorations of each build, and of libraft, in turns.
+"""tests/bench/beside.py LIBRAFT ZKSIM... [--parts NAME...] [--rounds N]: the speed of each build, in turns.
 
 LIBRAFT is the program made of libraft.c.  A machine's own speed varies by a third from one minute to the
 next, so a ratio is taken within each round, and only figures of one call compare.  Counts of instructions do not vary.
 """
 import argparse
 import collections
+import functools
 import os
 import re
+import shutil
 import statistics
 import subprocess
 import sys
 import tempfile
 import time
+from pathlib import Path
+
+import typed
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
+ROUNDS = {"costs": 1, "events": 16, "seeds": 12, "sweeps": 8, "languages": 5, "explorations": 5, "readme": 3, "demo": 3}
 SEEDS = 40
+SEEDS_BY_NAME = {"chaos": 200, "3pc-partition": 1000}
 RAFT, RAFT_SEEDS = "scenarios/protocols/raft.scn", 50
 SETTLED = "--set=endWhenSettled=3s"
 ZAB = "scenarios/explore/zab.scn"
@@ -23,12 +30,14 @@ ZAB = "scenarios/explore/zab.scn"
 BUSY = "title busy\nservers 5\nclients 10\nnetwork lan\nworkload register rate=4000/s read=70% keys=16 window=16\nrun for 60s\n"
 
 Run = collections.namedtuple("Run", "text cpu wall mebibytes")
+# A figure of each build, the peer's name and figure, and for each build the results that must be equal for a ratio.
+Row = collections.namedtuple("Row", "title figures peer results", defaults=(None, None))
 
 
-def run(*command):
+def run(*command, folder=ROOT):
     """The CPU seconds are those of its children, too."""
     began = time.monotonic()
-    with subprocess.Popen(command, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as process:
+    with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as process:
         text = process.stdout.read()
         _, status, usage = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)
@@ -41,23 +50,33 @@ def rate(done, pattern, unit):
     return int(re.search(pattern, done.text)[1]) / done.cpu / unit
 
 
+def digests(text):
+    return re.findall(r"\bdigest ([0-9a-f]{16})\b", text)
+
+
+def rounded(value, digits=3):
+    return f"{value:.0f}" if value >= 10 ** (digits - 1) else f"{value:.{digits}g}"
+
+
 def spread(values):
     if len(values) == 1:
-        return f"{values[0]:.4g}"
-    return f"{statistics.median(values):.3g} ({min(values):.3g} to {max(values):.3g})"
+        return rounded(values[0], 4)
+    return f"{rounded(statistics.median(values))} ({rounded(min(values))} to {rounded(max(values))})"
 
 
 def compare(measure, names, rounds):
-    """`measure(round)` gives rows: a title, a figure of each build, and the peer's name and figure or None."""
-    for rows in zip(*(measure(number) for number in range(rounds))):
-        title, _, peer = rows[0]
-        columns = list(zip(*(figures for _, figures, _ in rows)))
-        others = [(name, column) for name, column in zip(names[1:], columns[1:])]
-        if peer is not None:
-            others.append((peer[0], [theirs for _, _, (_, theirs) in rows]))
-        ratios = [f"{name} {spread(theirs)}: {spread([a / b for a, b in zip(columns[0], theirs)])} times" for name, theirs in others]
-        title += f", {rounds} rounds" if rounds > 1 else ""
-        print(f"{title}: {spread(columns[0])}", *ratios, sep="\n    beside ", flush=True)
+    """`measure(round)` gives the fields of some Rows."""
+    for rows in zip(*([Row(*fields) for fields in measure(number)] for number in range(rounds))):
+        ours, *columns = zip(*(row.figures for row in rows))
+        others = [(names[at], column, all(row.results is None or row.results[at] == row.results[0] for row in rows))
+                  for at, column in enumerate(columns, 1)]
+        if rows[0].peer is not None:
+            others.append((rows[0].peer[0], [row.peer[1] for row in rows], True))
+        print(f"{rows[0].title}{f', {rounds} rounds' if rounds > 1 else ''}: {spread(ours)}", flush=True)
+        for name, theirs, is_same_work in others:
+            ratio = f"{spread([a / b for a, b in zip(ours, theirs)])} times"
+            verdict = ratio if is_same_work else "NO RATIO, because the digests or statuses differ"
+            print(f"    beside {name} {spread(theirs)}: {verdict}", flush=True)
 
 
 def instructions(zksim):
@@ -93,12 +112,60 @@ def events(builds, libraft, busy):
     return measure
 
 
+def row_of_sweeps(title, count, runs):
+    results = [digests(done.text) for done in runs]
+    if not all(results):
+        sys.exit(f"{title}: a sweep has printed no digest")
+    return Row(title, [count / done.cpu for done in runs], results=results)
+
+
 def seeds(builds):
     def measure(number):
         sweep = ["sweep", "tests/data/full-chaos.scn", f"--seeds={1 + number * SEEDS}..{(number + 1) * SEEDS}"]
         early = SEEDS / run(builds[0], *sweep, SETTLED).cpu
-        whole = [SEEDS / run(zksim, *sweep).cpu for zksim in builds]
-        return [("seeds of chaos a CPU second", whole, None), (f"the same, the first build with {SETTLED}", [early, *whole[1:]], None)]
+        whole = row_of_sweeps("seeds of chaos a CPU second", SEEDS, [run(zksim, *sweep) for zksim in builds])
+        return [whole, whole._replace(title=f"the same, the first build with {SETTLED}",
+                                      figures=[early, *whole.figures[1:]])]
+
+    return measure
+
+
+def sweeps(installations, folder):
+    """By name and outside a clone, because only then does zksim look into its library."""
+
+    def measure(number):
+        for name, count in SEEDS_BY_NAME.items():
+            sweep = ["sweep", name, "-j1", f"--seeds={1 + number * count}..{(number + 1) * count}"]
+            runs = [run(str(programs / "zksim"), *sweep, folder=folder) for programs in installations]
+            yield row_of_sweeps(f"seeds a CPU second, zksim sweep {name}", count, runs)
+
+    return measure
+
+
+def commands(lines, installations, folder):
+    """Each round, way and build has a folder of its own, in which the commands run in order."""
+    for line in filter(typed.why_left_out, lines):
+        print(f"not measured: {line}: {typed.why_left_out(line)}", flush=True)
+    lines = [line for line in lines if not typed.why_left_out(line)]
+    typed.write_inputs(lines, folder / "inputs")
+
+    def places():
+        return [(programs, shutil.copytree(folder / "inputs", tempfile.mkdtemp(dir=folder), dirs_exist_ok=True))
+                for programs in installations]
+
+    for place in places():  # The first use of Java fills zksim's cache.
+        for line in lines:
+            if typed.JAR in line:
+                typed.run(line, "in a pipe", *place)
+
+    def measure(_):
+        places_of = {way: places() for way in typed.WAYS}
+        for line in lines:
+            for way in typed.WAYS:
+                statuses, texts, seconds = zip(*(typed.run(line, way, *place) for place in places_of[way]))
+                if statuses[0] not in (0, 1):  # 1 is a finding.  An older build may lack the command.
+                    sys.exit(f"{line}: status {statuses[0]}\n{texts[0]}")
+                yield Row(f"CPU seconds {way}, {line}", seconds, results=list(zip(statuses, map(digests, texts))))
 
     return measure
 
@@ -144,17 +211,35 @@ def main():
     parser = argparse.ArgumentParser(usage=__doc__)
     parser.add_argument("libraft", type=os.path.abspath)
     parser.add_argument("builds", nargs="+")
+    parser.add_argument("--parts", nargs="+", choices=ROUNDS, default=list(ROUNDS))
+    parser.add_argument("--rounds", type=int, help="for each part, in place of its own number")
     options = parser.parse_intermixed_args()
+    if options.rounds is not None and options.rounds < 1:
+        parser.error("--rounds must be at least 1")
     builds = [os.path.abspath(build) for build in options.builds]
-    with tempfile.NamedTemporaryFile("w", suffix=".scn") as busy:
-        busy.write(BUSY)
-        busy.flush()
-        compare(costs(builds, busy.name), options.builds, 1)
-        compare(events(builds, options.libraft, busy.name), options.builds, 16)
-    compare(seeds(builds), options.builds, 12)
-    with tempfile.TemporaryDirectory() as folder:
-        compare(languages(builds[0], folder), options.builds[:1], 5)
-    compare(explorations(builds), options.builds, 5)
+    with tempfile.TemporaryDirectory() as scratch:
+        busy = os.path.join(scratch, "busy.scn")
+        Path(busy).write_text(BUSY, encoding="utf-8")
+
+        def folder():
+            return Path(tempfile.mkdtemp(dir=scratch))
+
+        @functools.cache
+        def installations():
+            return [typed.install(zksim, folder()) for zksim in builds]
+
+        parts = {
+            "costs": lambda: costs(builds, busy),
+            "events": lambda: events(builds, options.libraft, busy),
+            "seeds": lambda: seeds(builds),
+            "sweeps": lambda: sweeps(installations(), folder()),
+            "languages": lambda: languages(builds[0], folder()),
+            "explorations": lambda: explorations(builds),
+            "readme": lambda: commands(typed.of_readme(), installations(), folder()),
+            "demo": lambda: commands(typed.of_demo(), installations(), folder()),
+        }
+        for name in options.parts:
+            compare(parts[name](), options.builds, options.rounds or ROUNDS[name])
 
 
 if __name__ == "__main__":

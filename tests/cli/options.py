@@ -3,7 +3,6 @@
 import json
 import os
 import pathlib
-import pty
 import re
 import shlex
 import subprocess
@@ -12,6 +11,7 @@ import tempfile
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 from harness import TOP, ZKSIM, check, run_tests
+from terminal import run_on_terminal
 
 SCRATCH = tempfile.TemporaryDirectory()
 HERE = pathlib.Path(SCRATCH.name)
@@ -28,18 +28,7 @@ def piped(line, status=0):
 
 
 def on_terminal(line, **variables):
-    ours, theirs = pty.openpty()
-    environment = {**os.environ, "TERM": "xterm", "NO_COLOR": "", **variables}
-    shown = b""
-    with subprocess.Popen([ZKSIM, *shlex.split(line)], cwd=HERE, stdout=theirs, stderr=theirs, env=environment):
-        os.close(theirs)
-        try:
-            while more := os.read(ours, 65536):
-                shown += more
-        except OSError:  # Linux reports the end in this way.
-            pass
-    os.close(ours)
-    return shown.decode().replace("\r\n", "\n")
+    return run_on_terminal([ZKSIM, *shlex.split(line)], HERE, **variables)[1]
 
 
 def test_help():
