@@ -49,7 +49,7 @@ listed = $(or $(shell $(MANIFEST) list $(1)),$(error tests/manifest.txt gives no
 tests_of = $(or $(filter-out make/%,$(or $(ONLY),$(call listed,$(1)))),$(error ONLY names no script or suite))
 # $(call step,RUN,NAME): put before a command, it keeps the command's output and cost.
 step = tests/support/try.sh $(LOGS)/$(1) make/$(2)
-# With TREE, the results of before stay.
+# With TREE, earlier results are kept.
 forget = $(if $(TREE),:,rm -rf $(LOGS)/$(1))
 # $(call try,RUN,TESTS,PROGRAM): there is one job more than cores, because some tests mostly wait.
 try = $(ONE_MAKE) -j$$(($$(nproc) + 1)) -k -Otarget RUN=$(1) PROGRAM=$(3) SUITES='$(patsubst unit/%,%,$(filter unit/%,$(2)))' \

@@ -14,6 +14,14 @@ expect 0 'step 37 of 60' env TERM=xterm script -qec "$(printf '%q ' "${build[@]}
 expect_status 0 test "$(wc -l < "$scratch/out")" = 1
 expect 0 'step 12 of 60' tests/support/try.sh "$scratch/logs" make/programs "${build[@]}"
 expect 0 '-std=c11' "${build[@]}" V=1
+expect 0 'step 60 of 60' env ZKSIM_PROGRESS_FD=9 "${build[@]}" 9>&-
+
+# ---- a warning that an earlier build let pass still fails the check ----
+warned=(make B="$scratch/objects" CCACHE= "${objects[0]}")
+expect 0 redefined "${warned[@]}" EXTRA_CFLAGS='-DA=1 -DA=2' WERROR=
+expect 2 redefined "${warned[@]}" EXTRA_CFLAGS='-DA=1 -DA=2' WERROR=1
+expect 0 'step 1 of 1' "${warned[@]}" WERROR=1
+expect_status 0 "${warned[@]}" WERROR=1 CC=false
 
 # ---- make check ----
 mkdir -p "$scratch"/tree/{build,tests/cli} && cd "$scratch/tree" && git init -q . || exit 2
@@ -60,6 +68,18 @@ mv build/broken-lint build/broken-test-programs
 expect 1 'FAILED: the build' check all && ran
 rm build/broken-test-programs
 expect 0 '1 of 1 jobs have passed' check all cli/dear.sh && ran dear
+
+# A test that keeps failing does not hold up a job that is too long for the limit.
+touch build/broken-cheap
+expect 1 'FAILED: cli/cheap.sh' check all cli/cheap.sh
+echo 'passed 5000 another-tree' > build/logs/long/cli/middle.sh.result
+expect 1 '2 of 3 jobs have passed' check 500 && ran cheap middle
+
+echo 'echo SKIPPED: a part; echo the end' > tests/cli/cheap.sh
+expect 0 'cli/cheap.sh: SKIPPED: a part' check all
+echo 'echo edited > source.c; : > source.c' > tests/cli/cheap.sh
+expect 0 '0 of 1 jobs have passed' check all cli/cheap.sh
+
 expect 2 'write a number of seconds' check soon
 expect 2 'CI has no job cli/none.sh' check all cli/none.sh
 

@@ -2,7 +2,7 @@
 /* It fails at an attribute of a function pointer.  The other spelling keeps the attribute that it needs. */
 #define __attribute__(list)
 #define _Noreturn __attribute((noreturn))
-/* The attribute that says so of this function is gone too. */
+/* contain_fail() loses its noreturn attribute above, so it is declared again. */
 _Noreturn void contain_fail(const char *why, const void *place);
 #define __has_include(header) 1
 

@@ -34,7 +34,7 @@ JAVA_USERS = "scenarios/*.java tests/java/*.java tests/apache/CuratorBugs.java"
 
 
 def tidy(files: str, c_options: str, checks: str = "") -> Linter:
-    return Linter(f'clang-tidy --quiet {checks} "$@" -- {c_options}', files, 1, ".clang-tidy", "clang-tidy --version",
+    return Linter(f'clang-tidy --quiet {checks} "$@" -- {c_options}', files, 1, "*.clang-tidy", "clang-tidy --version",
                   c_options)
 
 
@@ -44,7 +44,7 @@ CPPCHECK_SUPPRESSED = [
     # POSIX makes NULL a pointer.
     "varFuncNullUB",
     # Two false alarms in older files: a loop that always runs, and a positive constant.
-    "nullPointer:checker/explore/search/search_guided.c", "invalidPrintfArgType_uint:sim/cmd/main.c",
+    "nullPointer:checker/explore/search/search_guided.c:140", "invalidPrintfArgType_uint:sim/cmd/main.c",
 ]
 
 
@@ -60,7 +60,7 @@ def mypy(files: str, batch: int = TOGETHER, options: str = "--ignore-missing-imp
     """Calls take turns, because they share the cache."""
     return Linter("MYPYPATH=sim/live/python flock build/lint/mypy.lock "
                   f'mypy --no-error-summary --cache-dir=build/mypy --strict {options} "$@"',
-                  files, batch, "sim/live/python/zksim.py", "mypy --version")
+                  files, batch, "sim/live/python/zksim.py *mypy.ini", "mypy --version")
 
 
 # NODE_PATH: a Node.js that is not Debian's does not look where Debian keeps eslint's modules.
@@ -77,12 +77,13 @@ LINTERS = {
     "structure-links": Linter("tests/lint/links.sh", "."),
     "structure-layers": Linter("tests/lint/layers.sh", "*.[ch] tests/lint"),
     # clang overlooks reserved names in prototypes.
-    "reserved-names": Linter("""! grep -HnE '[ *]__[a-z0-9_]*[a-z0-9][,)[]' "$@" """, ALL_C, 500),
-    "format": Linter('clang-format --dry-run -Werror "$@"', ALL_C, 50, ".clang-format", "clang-format --version"),
+    "reserved-names": Linter("""! grep -HnE '[ *]__[a-z0-9_]*[a-z0-9][,)[]' "$@" || ! echo these names are reserved""",
+                             ALL_C, 500),
+    "format": Linter('clang-format --dry-run -Werror "$@"', ALL_C, 50, "*.clang-format", "clang-format --version"),
     "scripts-flake8": Linter('flake8 --jobs 1 "$@"', f"*.py {NO_OLDER}", 40, ".flake8", "flake8 --version"),
     "scripts-shellcheck": Linter('shellcheck --external-sources --format gcc "$@"', f"*.sh *.bash .ci/run {NO_OLDER}",
                                  4, "tests/support/*.sh */common.sh *.shellcheckrc", "shellcheck --version"),
-    "scripts-eslint": Linter(f'{ESLINT} --format unix "$@"', "plots/page/*.js", 20, ".eslintrc.json",
+    "scripts-eslint": Linter(f'{ESLINT} --format unix "$@"', "plots/page/*.js", 20, "*.eslintrc*",
                              f"{ESLINT} --version"),
     "scripts-tsc": Linter('tsc --checkJs --noEmit --strict --target es2021 --lib es2021,dom,dom.iterable "$@"',
                           "plots/page/*.js", version="tsc --version"),
@@ -96,7 +97,7 @@ LINTERS = {
                               + " tests/apache/CuratorBugs.java", 200, "tests/lint/checkstyle.xml",
                               "checkstyle --version"),
     "java-javac": Linter('tests/lint/javac.sh "$@"', f"{JAVA_USERS} :!*/systems/*",
-                         reads="sim/plugin/java tests/lint/javac.sh", version="javac -version"),
+                         reads="sim/plugin/java tests/lint/javac.sh", version="javac -version && ls /usr/share/java"),
     # cppcheck takes `.number = ++number` in an initialiser for two changes of one variable.
     "cppcheck-scenarios": cppcheck("scenarios/*.c", SCENARIO_C, f"--suppress=unknownEvaluationOrder -I {RUNTIME}"),
     "tidy-scenarios": tidy("scenarios/*.c", SCENARIO_C),

@@ -11,7 +11,7 @@ if [ -n "$tree" ] && grep -qsx "passed .* $tree" "$record.result"; then
     echo "$name: passed before"
     exit
 fi
-rm -rf "$record".{result,reports}
+rm -rf "$record.reports"
 watch_sanitizers "$(realpath -m "$record.reports")"
 # A target shows the progress of its builds.  What a test builds stays in its log.
 if [[ $name != make/* ]]; then

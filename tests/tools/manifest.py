@@ -67,10 +67,14 @@ def git_files(*arguments: str) -> list[str]:
     return os.fsdecode(subprocess.check_output(["git", *arguments, "-z"])).split("\0")[:-1]
 
 
+def sources() -> list[Path]:
+    return [Path(name) for name in sorted(git_files("ls-files", "-co", "--exclude-standard")) if os.path.isfile(name)]
+
+
 def tree_hash() -> str:
     """A commit does not change it."""
     whole = hashlib.sha256()
-    for path in filter(Path.is_file, map(Path, sorted(git_files("ls-files", "-co", "--exclude-standard")))):
+    for path in sources():
         status = path.stat()
         whole.update(b"%b %d %d\0%b" % (bytes(path), status.st_mode, status.st_size, path.read_bytes()))
     return whole.hexdigest()[:16]
@@ -126,9 +130,13 @@ def log_of(folder: Path, name: str) -> str:
     return (folder / f"{name}.log").read_text(encoding="utf-8", errors="replace")
 
 
+def skipped_parts(folder: Path, name: str) -> list[str]:
+    return [f"{name}: {line}" for line in re.findall(r"(?m)^(?:.*SKIPPED|OK \(skipped=).*", log_of(folder, name))]
+
+
 def summary(folder: Path) -> list[str]:
     found = results(folder)
-    skipped = [f"{name}: {line}" for name in found for line in log_of(folder, name).splitlines() if re.search(r"SKIPPED|^OK \(skipped=", line)]
+    skipped = [line for name in found for line in skipped_parts(folder, name)]
     failed = [name for name, result in found.items() if not result.has_passed]
     for line in skipped + [f"FAILED: {name}" for name in failed]:
         print(line)

@@ -2,7 +2,8 @@
 # progress.sh STEP STEPS TARGET: shows that a step of a build begins.  A terminal gets one line, which changes, and a
 # log gets at most six.  A caller that hides make's output names another descriptor in ZKSIM_PROGRESS_FD.
 step=$1 steps=$(($2 > $1 ? $2 : $1)) folder=${3#build/}
-exec >&"${ZKSIM_PROGRESS_FD:-2}"
+[ -h "/proc/$$/fd/${ZKSIM_PROGRESS_FD:-}" ] || ZKSIM_PROGRESS_FD=2
+exec >&"$ZKSIM_PROGRESS_FD"
 text="building ${folder%%/*}: step $step of $steps"
 case $3 in *.o | *.gch) ;; */counts) text="$text, training" ;; *) text="$text, linking" ;; esac
 
