@@ -23,7 +23,7 @@ if __name__ == "__main__" and "ZKSIM_CAN_MOUNT" not in os.environ:
         os.execvp(UNSHARE[0], [*UNSHARE, sys.executable, *sys.argv])
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
-from harness import IS_SLOWEST, SCRATCH, TOP, ZKSIM, check, needs, run_tests  # noqa: E402
+from harness import SCRATCH, TOP, ZKSIM, check, needs, run_tests  # noqa: E402
 
 CAN_MOUNT = bool(os.environ["ZKSIM_CAN_MOUNT"])
 PAGE = resource.getpagesize()
@@ -274,9 +274,8 @@ def kill_in_a_sweep(scenario, wanted_depth):
 
 
 # Below a sweep come its worker, the keeper, the host or the shell, and the copies or the shell's child.
-IN_A_SWEEP = {"copy": ("programs.scn", 4), "shells_child": ("shell.scn", 4), "keeper": ("shell.scn", 2)}
-if IS_SLOWEST:
-    IN_A_SWEEP.update(host=("programs.scn", 3), shell=("shell.scn", 3), worker=("programs.scn", 1))
+IN_A_SWEEP = {"copy": ("programs.scn", 4), "shells_child": ("shell.scn", 4), "keeper": ("shell.scn", 2),
+              "host": ("programs.scn", 3), "shell": ("shell.scn", 3), "worker": ("programs.scn", 1)}
 
 # The command, who is stopped and then killed, and what the output still has.
 STOPPED = {
@@ -304,10 +303,9 @@ def test_sweep():
     fill_the_disk(SWEEP, first, 0.3)
     kill_when_stopped(SWEEP, "sweep 2", "a candidate has no result")
     check(contents() == first, "the earlier results have changed")
-    if IS_SLOWEST:
-        finish(start(SWEEP), 1)
-        check(contents().keys() == first.keys() and not any(contents()[name] == file for name, file in first.items() if file and name != "notes"),
-              "the earlier results are not all replaced")
+    finish(start(SWEEP), 1)
+    check(contents().keys() == first.keys() and not any(contents()[name] == file for name, file in first.items() if file and name != "notes"),
+          "the earlier results are not all replaced")
 
 
 def test_an_interrupt_during_shrinking():

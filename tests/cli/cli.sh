@@ -186,7 +186,7 @@ expect 2 'expected one SCENARIO' "$zksim" shrink
 expect 1 'nothing to shrink: with this seed' "$zksim" shrink scenarios/calm.scn
 printf '%s\n' 'workload mixed rate=100/s' 'every 3s kill leader for 1s' 'run for 12s' 'seeds 7' 'expect violated committed-never-truncated' \
     > "$scratch/seven.scn"
-expect 0 'committed-never-truncated breaks' "$zksim" shrink "$scratch/seven.scn" --flaw elect-older-zxid --effort "$(is_slowest && echo 5 || echo 1)"
+expect 0 'committed-never-truncated breaks' "$zksim" shrink "$scratch/seven.scn" --flaw elect-older-zxid --effort "$(volume 1 5)"
 expect 0 'committed-never-truncated' "$zksim" why "$scratch/seven.scn" --flaw elect-older-zxid --steps 2 --samples 2
 expect 1 'committed-never-truncated: ' "$zksim" sweep tests/data/full-chaos.scn --seeds 2..2 --flaw elect-older-zxid
 expect 2 "unknown guarantee 'x'" "$zksim" shrink scenarios/calm.scn --seed 1 --guarantee x

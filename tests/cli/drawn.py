@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOW, IS_SLOWEST, ZKSIM, check, needs, run_tests, zksim
+from harness import IS_SLOW, ZKSIM, check, needs, run_tests, volume, zksim
 
 SMALL = ["--states", "500"]
 
@@ -45,7 +45,7 @@ def violated_by(path):
 
 
 def test_no_false_alarm_and_searches_end():
-    seeds = 3000 if IS_SLOWEST else 40 if IS_SLOW else 12
+    seeds = volume(40, 3000) if IS_SLOW else 12
     _, summary = drawn("--seeds", f"1..{seeds}", "-j", "2")
     check(summary["seeds"] == seeds and not summary["stopped_early"] and summary["explorations"] > seeds, summary)
     check(summary["incomplete"] * 20 <= summary["explorations"], summary)

@@ -8,7 +8,7 @@ source tests/support/expect.sh
 
 far=$scratch/far.scn
 printf '%s\n' 'network wan' 'workload register rate=10/s' 'chaos 0s..20s' 'quiet from 20s' 'run for 60s' > "$far"
-expect 0 ' 0 not as expected' "$zksim" sweep "$far" --seeds "1..$(by_tier 10 100)"
+expect 0 ' 0 not as expected' "$zksim" sweep "$far" --seeds "1..$(volume 10 100)"
 
 failing=$scratch/failing.scn
 { cat "$far"; echo 'expect violated total-order'; } > "$failing"

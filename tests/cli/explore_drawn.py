@@ -16,9 +16,9 @@ import subprocess
 import sys
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOW, IS_SLOWEST, ZKSIM, check, run_tests
+from harness import IS_SLOW, ZKSIM, check, run_tests, volume
 
-DRAWS = os.environ.get("ZKSIM_DRAWS", "1..500" if IS_SLOWEST else "1..20" if IS_SLOW else "1..8")
+DRAWS = os.environ.get("ZKSIM_DRAWS", f"1..{volume(20, 500)}" if IS_SLOW else "1..8")
 STATES = "3000"
 
 WRITES = ["create {p} 1", "create {p} 1 ephemeral", "create {p} 1 sequential", "create {p} 1 acl r", "set {p} 2", "set {p} 3 version 0", "delete {p}",

@@ -5,7 +5,7 @@
 # Each flaw is looked for twice: with the reductions, and without them for the shortest way, whose choices and steps the table shows.
 #
 # Without ZKSIM_SLOW or a FLAW: those of a second, and what is complete without a flaw.
-# With ZKSIM_SLOW=1 every flaw, but only those of a second twice, and a space with millions of states only as deep as its flaws lie.
+# With ZKSIM_SLOW=1 every flaw, but only one of the long ones twice, and a large space only as deep as its flaws lie.
 # Steps are counted as the published specifications count them (tests/cli/steps.awk); `published` is the length of their counterexample, `TLC`
 # the CPU seconds it took on the specification.
 set -uo pipefail
@@ -15,8 +15,9 @@ shift
 source tests/support/expect.sh
 short=
 is_slow || [ $# -gt 0 ] || short=1
-whole=
-! is_slowest && [ $# = 0 ] || whole=1
+# The largest space that is searched to its end, and how many of the long flaws are also sought without reductions.
+most_states=$(volume 400000 100000000) unreduced=$(volume 1 1000)
+[ $# = 0 ] || most_states=100000000 unreduced=$#
 only=" $* "
 
 # flaw (joined by + where one needs what another leaves behind), scenario, guarantee (-: whichever breaks first), published steps, whether these have threads, TLC's CPU seconds, short or long
@@ -98,7 +99,8 @@ violated_in() { # FILE: the guarantees, a line each
 # Without a flaw, to the end of the same budgets.  Where the depth is one of them, the flaw was found in half as many choices.
 clean() { # SCENARIO CHOICES
     local so_far needed=$((2 * $2)) depth=()
-    if [ -z "$whole" ] && awk -v name="$1" '$1 == name && $2 == "-" && $5 > 1000000 { found = 1 } END { exit !found }' docs/results/explorations.tsv; then
+    if awk -v name="$1" -v most="$most_states" '$1 == name && $2 == "-" && $5 > most { n++ } END { exit !n }' \
+        docs/results/explorations.tsv; then
         needed=$2 depth=(--depth "$2")
     fi
     with_status '0|1' timeout 3600 "$zksim" explore "scenarios/explore/$1.scn" "${depth[@]}" --memory 4GiB --format json > "$scratch/clean" 2> "$scratch/errors"
@@ -136,7 +138,7 @@ search() { # NAME FLAW SCENARIO GUARANTEE [OPTION]
 find() { # FLAW SCENARIO GUARANTEE PUBLISHED GRAIN TLC CLASS
     local broken choices steps= longer=
     search found "$1" "$2" "$3" || return
-    if [ -z "$whole" ] && [ "$7" != short ]; then
+    if [ "$7" != short ] && ((unreduced-- <= 0)); then
         choices=$(number_of depth "$scratch/found")
         [ "$choices" -le "${most[$2]:--1}" ] || most[$2]=$choices
         return

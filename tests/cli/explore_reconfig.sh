@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # tests/cli/explore_reconfig.sh ZKSIM: the explorer follows reconfigurations to the end, and warns of those that do not
-# happen.  ZKSIM_SLOW=2 explores every reconfiguration of the library.
+# happen.  ZKSIM_SLOW=1 explores every reconfiguration of the library.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 zksim=$1
@@ -15,7 +15,7 @@ seen() {
 
 # The reconfig comes into force on some paths.  On others a new leader has the proposal truncated.
 library=(scenarios/explore/reconfig-{remove,unsaved,weights}.scn)
-is_slowest && library=(scenarios/explore/reconfig-*.scn)
+is_slow && library=(scenarios/explore/reconfig-*.scn)
 for scenario in "${library[@]}"; do
     expect 0 'complete: every order' "$zksim" explore "$scenario" --strict
     case $scenario in

@@ -50,7 +50,8 @@ rewrite() {
 is_due() { # SCENARIO OPTIONS STATES
     [ "${3:-0}" -le $quick_states ] && return
     [ "$mode" = --quick ] && return 1
-    is_slowest || [[ $1 =~ ^zab(-two-writes|-observer-counts)?$ && $2 =~ ^(-|--no-reduction)$ ]]
+    [ "$3" -le "$(volume $quick_states 100000000)" ] ||
+        [[ $1 =~ ^zab(-two-writes|-observer-counts)?$ && $2 =~ ^(-|--no-reduction)$ ]]
 }
 
 case $mode in
@@ -62,5 +63,9 @@ while IFS=$'\t' read -r name options end violated states transitions depth _; do
     is_due "$name" "$options" "$states" || continue
     expect 0 "$(printf '\t%s' "$end" "$violated" "$states" "$transitions" "$depth" '')" row "$name" "$options"
 done < <(tail -n +2 $table)
+# classics.sh, explore_flaws.sh and explore_reconfig.sh search all larger spaces but this one.
+if [ "$mode" != --quick ]; then
+    expect 0 $'\tdepth\t-\t' row zab-two-crashes '--depth 10'
+fi
 [ ! -s "$tally/failures" ] || echo "If the change is meant, run: $0 $1 --rewrite" >&2
 conclude explore-whole

@@ -13,7 +13,7 @@ import subprocess
 import sys
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOW, IS_SLOWEST, PATIENCE, ZKSIM
+from harness import IS_SLOW, PATIENCE, ZKSIM, volume
 from user_scenarios import scenario
 
 
@@ -46,7 +46,7 @@ def outcome(number):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("zksim")
-    parser.add_argument("numbers", nargs="?", type=numbers, default=f"1..{5000 if IS_SLOWEST else 100 if IS_SLOW else 20}")
+    parser.add_argument("numbers", nargs="?", type=numbers, default=f"1..{volume(100, 5000) if IS_SLOW else 20}")
     parser.add_argument("-j", "--jobs", type=int, default=1, help="how many run at a time")
     parser.add_argument("--print", action="store_true", help="print the scenarios instead of running them")
     options = parser.parse_args()

@@ -5,7 +5,7 @@ set -uo pipefail
 cd "$(dirname "$0")/../.."
 zksim=$1
 source tests/support/expect.sh
-seeds=${2:-$(is_slowest && echo 200 || echo 1)}
+seeds=${2:-$(volume 1 200)}
 for flaw in $("$zksim" list flaws | awk '/^[^ ]/ {print $1}'); do
     scenario=scenarios/flaws/$flaw.scn
     [ -f "$scenario" ] || scenario=scenarios/flaws/find-$flaw.scn

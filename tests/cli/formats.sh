@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # tests/cli/formats.sh ZKSIM: every command prints the formats that its --help lists.  The benchmarks take a minute, so
-# they are tried only with ZKSIM_SLOW=2.
+# they are tried only with ZKSIM_SLOW=1.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 zksim=$(realpath "$1")
@@ -70,7 +70,7 @@ assert int(suite.get("failures")) == len(suite.findall("testcase/failure"))' ;;
 
 for command in $("$zksim" --help | sed -n 's/^  \([a-z][a-z]*\) .*/\1/p'); do
     formats=$("$zksim" "$command" --help | grep -e --format=FORMAT | grep -owE 'text|json|junit|github|gitlab') || continue
-    is_slowest || [ "$command" != bench ] || continue
+    is_slow || [ "$command" != bench ] || continue
     expect_status 0 test -n "$(calls "$command")"
     while read -ra arguments; do
         for format in $formats; do

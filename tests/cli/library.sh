@@ -29,8 +29,8 @@ sweeps_strictly() { # SEEDS SCENARIO...
 if [ $# -gt 1 ]; then
     sweeps_strictly "${@:2}"
 elif is_slow; then
-    sweeps_strictly "1..$(is_slowest && echo 20 || echo 1)" scenarios/
-    sweeps scenarios/chaos.scn --seeds "1..$(is_slowest && echo 3000 || echo 1000)"
+    sweeps_strictly "1..$(volume 1 20)" scenarios/
+    sweeps scenarios/chaos.scn --seeds "1..$(volume 200 3000)"
 else
     sweeps scenarios/chaos*.scn --seeds 1..20
 fi

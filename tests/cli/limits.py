@@ -7,7 +7,7 @@ from pathlib import Path
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 from folder import own_folder, sh, sql
-from harness import IS_SLOWEST, TOP, check, run_tests
+from harness import TOP, check, run_tests, volume
 
 LARGEST = 2**20 - 200  # a packet also has headers and the path
 MANUAL = Path(TOP, "docs/reference/scenarios.md").read_text(encoding="utf-8")
@@ -54,7 +54,7 @@ def test_many_children():
 
 
 def test_long_scripts_shrink():
-    script = ["get /"] * (10000 if IS_SLOWEST else 200)
+    script = ["get /"] * volume(200, 10000)
     script[10], script[100], script[190] = "create /q", "create /q/a sequential, delete /q/a0000000000", "create /q/a sequential"
     run(["flaw reuse-sequence", "clients 1", "script client 1: " + ", ".join(script), "run for 9s"], command="shrink -j1 -o shrunk.scn")
     small = Path("shrunk.scn").read_text(encoding="utf-8")
@@ -83,7 +83,7 @@ def test_explorations_watch_the_last_rule():
 
 
 def test_the_manual_has_the_limits():
-    """Each scenario runs at its limit, unless that takes long, and is refused past it."""
+    """Each scenario runs at its limit, and is refused past it."""
     own = ["protocol own.c", f"nodes {most('nodes of your own')} node"]
     Path("own.c").write_text('#include <zksim.h>\nstatic void request(uint64_t id, int operation, char **words) '
                              '{ (void)operation; (void)words; zksim_answer(id, ZKSIM_OK, ""); }\n'
@@ -99,9 +99,8 @@ def test_the_manual_has_the_limits():
         "lines of `sometimes`": lambda n: [*own, *(f"sometimes leads term>{i}" for i in range(n))],
         "arguments of one": lambda n: [*own, *(f"ask node-{i + 1}: " + ", ".join(["put" + " 0123456789" * n] * 40) for i in range(20))],
     }.items():
-        if IS_SLOWEST or most(what) < 1000:
-            run([*lines(most(what)), "run for 1500ms"])
-        for beyond in (1, 20) if IS_SLOWEST else (20,):
+        run([*lines(most(what)), "run for 1500ms"])
+        for beyond in 1, 20:
             said = run([*lines(most(what) + beyond), "run for 2s"], 2)
             check(said.count("\n") == 1 and f" {most(what)} " in said, f"{what}: {said}")
 

@@ -17,7 +17,7 @@ inherit() {
     local status=$1 text=$2 scn
     shift 2
     scn=$(scenario "$@")
-    for seconds in 2 $(by_tier '' 5) $(! is_slowest || echo 7); do
+    for seconds in $(printf '%s\n' 2 5 7 | head -n "$(by_tier 1 "$(volume 2 3)")"); do
         rm -rf "$scratch/disks"
         sed "s/run for.*/run for ${seconds}s/; /^expect\|^quiet/d" "$scn" > "$scratch/first.scn"
         with_status "0|$status" "$zksim" run "$scratch/first.scn" --seed "$seconds" --dump-disks "$scratch/disks" > /dev/null

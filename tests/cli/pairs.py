@@ -2,8 +2,8 @@
 """tests/cli/pairs.py ZKSIM: explores each operation of one client beside each operation of another, in every order of events.
 
 Nobody has to think of the pair that goes wrong.  A server crashes or loses a connection at any point; three servers lag behind each
-other, and with ZKSIM_SLOW=2 a connection breaks there, too.  Every guarantee must hold, and every search must come to its end.
-With ZKSIM_SLOW=1 it takes a third of the pairs, and without it a sample in which each client does each operation in each world.
+other, and with ZKSIM_SLOW=1 a connection breaks there, too.  Every guarantee must hold, and every search must come to its end.
+It takes a sample in which each client does each operation in the three small worlds, and with ZKSIM_SLOW=2 all pairs.
 """
 import concurrent.futures
 import os
@@ -11,7 +11,7 @@ import subprocess
 import sys
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOW, IS_SLOWEST, ZKSIM, check, run_tests
+from harness import IS_SLOW, ZKSIM, check, run_tests, volume
 
 OPERATIONS = [
     "create /a/n 1",
@@ -48,12 +48,12 @@ def scenarios(worlds):
                 yield f"{world}: {one} | {two}", "\n".join(text)
 
 
-def sample(share):
-    """One pair in `share`.  Client 2 is ahead of client 1 in the list of operations, by other distances in each world."""
+def sample(partners):
+    """Each operation with so many partners, which are others in each world."""
     count = len(OPERATIONS)
     for number, pair in enumerate(scenarios(WORLDS)):
         world, one, two = number // count**2, number // count % count, number % count
-        if (two - one - 2 * world - 1) % share == 0:
+        if (two - one - 2 * world - 1) % count < partners:
             yield pair
 
 
@@ -68,7 +68,11 @@ def explore(job):
 
 
 def test_pairs(folder):
-    pairs = list(scenarios(WORLDS | SLOW) if IS_SLOWEST else sample(3 if IS_SLOW else len(OPERATIONS)))
+    pairs = list(sample(volume(2, len(OPERATIONS)) if IS_SLOW else 1))
+    if IS_SLOW:
+        # A search of this world can take ten seconds, so a small one comes first.
+        large = sorted(scenarios(SLOW), key=lambda pair: not pair[0].endswith(": set /a 2 | get /a watch"))
+        pairs += large[:volume(1, len(large))]
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         failures = [failure for failure in pool.map(explore, ((ZKSIM, folder, number, pair) for number, pair in enumerate(pairs))) if failure is not None]
     check(pairs and not failures, "\n".join(failures))

@@ -4,16 +4,14 @@
 #   - a comment `<!-- $ COMMAND -->` before a fenced block of mermaid is run the same way and draws the picture;
 #   - a fenced block of sql is asked of h.db, which a session before it made, and the fenced block behind it is the answer.
 #
-#   tests/cli/readme.sh [FILE...]           compares; without a file, every page that has a session or a query (the long ones with ZKSIM_SLOW=2)
+#   tests/cli/readme.sh [FILE...]           compares; without a file, every page that has a session or a query
 #   tests/cli/readme.sh --rewrite [FILE...] puts in what they print today: then read the diff
 set -uo pipefail
 cd "$(dirname "$0")/../.."
 source tests/support/expect.sh
 rewrite=no
 [ "${1:-}" = --rewrite ] && rewrite=yes && shift
-long=(--exclude=throughput.md --exclude=failures.md)
-if is_slowest || [ $rewrite = yes ]; then long=(); fi
-[ $# -gt 0 ] || mapfile -t pages < <(grep -rlE '^(\$ |```sql)' --include='*.md' "${long[@]}" --exclude-dir=build --exclude-dir=samples . | sort)
+[ $# -gt 0 ] || mapfile -t pages < <(grep -rlE '^(\$ |```sql)' --include='*.md' --exclude-dir=build --exclude-dir=samples . | sort)
 [ $# -gt 0 ] || set -- "${pages[@]#./}"
 mkdir "$scratch/here"
 touch "$scratch/commands"

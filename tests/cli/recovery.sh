@@ -9,7 +9,7 @@ source tests/support/expect.sh
 
 recovery=scenarios/chaos-recovery.scn
 undecided=scenarios/chaos-undecided.scn
-expect 0 ' 0 not as expected' "$zksim" sweep "$recovery" "$undecided" --seeds "1..$(by_tier 3 20)" --strict
+expect 0 ' 0 not as expected' "$zksim" sweep "$recovery" "$undecided" --seeds "1..$(volume 3 20)" --strict
 
 # A rare fault must not need a role, because all its turns can fall into elections.  That happened with seed 92.
 expect_status 0 tests/cli/library.sh "$zksim" 91..92 "$recovery"

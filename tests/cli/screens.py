@@ -8,7 +8,7 @@ import sys
 import tempfile
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOWEST, TOP, ZKSIM, check, needs, run_tests
+from harness import TOP, ZKSIM, check, run_tests
 
 SCRATCH = tempfile.TemporaryDirectory()
 HERE = pathlib.Path(SCRATCH.name)
@@ -44,7 +44,7 @@ def test_pass():
 
 
 def test_failure():
-    for width in (100, 80) if IS_SLOWEST else (80,):
+    for width in 100, 80:
         text = screen("run lost.scn", 1, 40, width)
         in_order(text, "lacks a write", "Cause: the setting forceSync", "~ cause: kill", "Also violated:",
                  "Remedy: Set forceSync to yes", "NOT as")
@@ -74,12 +74,10 @@ def test_the_unexpected_violation_is_told():
     text = screen("run bound.scn --report r.html", 1, 45)
     in_order(text, "write-outage < 1s is violated", "lacks a write", "open the report: r.html")
     check("--report" not in text, text)
-    if IS_SLOWEST:
-        in_order(screen("sweep bound.scn --seeds 1 -j1", 1, 45), "write-outage < 1s is violated", "lacks a write")
+    in_order(screen("sweep bound.scn --seeds 1 -j1", 1, 45), "write-outage < 1s is violated", "lacks a write")
 
 
 def test_verbose_keeps_the_causes():
-    needs(IS_SLOWEST)
     in_order(screen("run lost.scn -v", 1, 400, 200), "Cause: the setting forceSync", "Cause: kill")
 
 
@@ -150,7 +148,6 @@ def test_a_script_learns_why_it_lost_its_connection():
 
 
 def test_the_jar_gets_reruns():
-    needs(IS_SLOWEST)
     (HERE / "jar.scn").write_text("clients 1\nset tickTime 200ms\nat 2s pause leader for 2s\nrun for 6s\n"
                                   "expect leaders = 1\n")
     jar = "--apache /usr/share/java/zookeeper.jar"
@@ -159,7 +156,6 @@ def test_the_jar_gets_reruns():
 
 
 def test_a_deadlock_shows_the_znodes():
-    needs(IS_SLOWEST)
     (HERE / "twice.py").write_text("import os\nfrom kazoo.client import KazooClient\n"
                                    "zk = KazooClient(os.environ['ZKSIM_HOSTS'])\nzk.start()\n"
                                    "zk.Lock('/l').acquire()\nzk.Lock('/l').acquire()\n")
@@ -175,7 +171,6 @@ def test_a_target_is_named_once():
 
 
 def test_exit_has_its_words():
-    needs(IS_SLOWEST)
     (HERE / "exit.scn").write_text(f"clients 1\nscript client 1: create /m {'x' * 9000}\n"
                                    "at 3s configure server 1 jute.maxbuffer=2048\nat 4s crash server 1 for 1s\n"
                                    "run for 7s\nexpect server 1 is follower\nexpect all guarantees\n")
@@ -184,7 +179,6 @@ def test_exit_has_its_words():
 
 
 def test_race():
-    needs(IS_SLOWEST)
     (HERE / "race.py").write_text("import os, time\nfrom kazoo.client import KazooClient\n"
                                   "zk = KazooClient(os.environ['ZKSIM_HOSTS'])\nzk.start()\nzk.ensure_path('/a')\n"
                                   "me = os.environ['ZKSIM_NODE'].encode()\nzk.set('/a', me)\ntime.sleep(2)\n"
@@ -194,7 +188,6 @@ def test_race():
 
 
 def test_slow_synchronisation_is_told_once():
-    needs(IS_SLOWEST)
     (HERE / "zoo.cfg").write_text("tickTime=500\ninitLimit=10\nsyncLimit=5\ndataDir=/data\nclientPort=2181\n"
                                   + "".join(f"server.{i}=zk{i}:2888:3888\n" for i in (1, 2, 3)))
     text = " ".join(screen("assess zoo.cfg --set dataSize=2GB --seeds 1..1 -j 1", 1, 40).split())
@@ -210,7 +203,6 @@ def test_release():
 
 
 def test_try():
-    needs(IS_SLOWEST)
     (HERE / "fails.py").write_text("assert False, 'on purpose'\n")
     text = screen("try fails.py --copies 1 --seeds 1..1 -j 1", 1, 25)
     in_order(text, "on purpose (fails.py:1)", "Next", "Its page is")

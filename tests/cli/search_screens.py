@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOWEST, ZKSIM, check, needs, run_tests
+from harness import ZKSIM, check, run_tests
 from programs import FOLDER, call, has, write
 
 CFG = "tickTime=200\ninitLimit=10\nsyncLimit=5\ndataDir=/d\nclientPort=2181\n" \
@@ -60,7 +60,6 @@ def test_a_repair_is_no_fault_of_a_path():
 
 
 def test_fault_points():
-    needs(IS_SLOWEST)
     write("zk.set('/', b'')", "quiet from 12s")
     failure("zksim explore app.scn --lost-answers 1 -j1", "no-crash is violated", "lose-answer on app-1", "digest")
 
@@ -76,7 +75,6 @@ def test_guard():
 
 
 def test_other_failures_stay_beside_the_told_one():
-    needs(IS_SLOWEST)
     (FOLDER / "loss.scn").write_text(LOSS)
     (FOLDER / "watch.scn").write_text("clients 2\nworkload watch rate=100/s\nrun for 2s\n")
     has(screen(1, "zksim sweep loss.scn watch.scn --flaw notify-after-reply --seeds 2", 45), "1 other failure:")
@@ -85,7 +83,6 @@ def test_other_failures_stay_beside_the_told_one():
 
 
 def test_a_permission_is_no_cause():
-    needs(IS_SLOWEST)
     text = has(screen(1, "zksim guard chaos-reconfig --flaw ack-before-fsync", 40), "Wrong step")
     check("skipACL" not in text and "reconfigEnabled" not in text, text)
 
@@ -107,7 +104,6 @@ def test_two_voters():
 
 
 def test_the_remedy_for_large_data_works():
-    needs(IS_SLOWEST)
     (FOLDER / "zoo.cfg").write_text(CFG + THIRD)
     text = screen(1, f"zksim assess zoo.cfg {SMALL} --set dataSize=2GB", 40)
     check(text.count("Raise initLimit") == 1 and "had crashed" not in text, text)

@@ -15,7 +15,7 @@ from pathlib import Path
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 from folder import own_folder, sh, sql
-from harness import IS_SLOWEST, PATIENCE, check, run_tests
+from harness import PATIENCE, check, run_tests, volume
 
 # Each means something to an encoding, XML, HTML, JSON, SQL, printf, a shell, a spreadsheet, a CI runner or gnuplot.
 PIECES = ["Zoë", "1\u00a0k", "中文", "\U0001f600", "]]>", "</script>", "<!--", "&amp;", "&#x", '"', "'", "\\", "\\n", "%s", "%0A",
@@ -25,7 +25,7 @@ LONGEST = 22  # bytes; diagrams shorten longer values
 
 def drawn_texts():
     """Texts that have every piece once; the slowest tier draws many more."""
-    for seed in range(10 if IS_SLOWEST else 1):
+    for seed in range(volume(1, 10)):
         text = ""
         for piece in random.Random(seed).sample(PIECES, len(PIECES)):
             if len((text + piece).encode()) > LONGEST:

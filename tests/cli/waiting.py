@@ -10,10 +10,10 @@ import sys
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
-from harness import IS_SLOW, IS_SLOWEST, SCRATCH, ZKSIM, check, run_tests  # noqa: E402
+from harness import SCRATCH, ZKSIM, check, run_tests, volume  # noqa: E402
 
 HERE = Path(SCRATCH.name)
-RUNS = 400 if IS_SLOWEST else 40 if IS_SLOW else 12
+RUNS = volume(12, 400)
 END = 90
 PROGRAM = """import os, sys, time
 from kazoo.client import KazooClient

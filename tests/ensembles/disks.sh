@@ -9,12 +9,12 @@ remark='lies outside what ZooKeeper promises'
 lacks() { ! grep -qF -- "$1" "$2"; }
 
 # ---- the file system and its fault points ----
-expect 0 '0 not as expected' "$zksim" sweep chaos --set fileSystem=1 --seeds "1..$(by_tier 16 64)" -j 1
+expect 0 '0 not as expected' "$zksim" sweep chaos --set fileSystem=1 --seeds "1..$(volume 16 64)" -j 1
 expect 1 'durable-server-state' "$zksim" run chaos --set fileSystem=1 --flaw rewritten-snapshot --seed 21 --history "$scratch/points.db"
 expect 0 'truncate of snapshot, while becoming the leader' sqlite3 "$scratch/points.db" 'SELECT detail FROM faults'
 
 # ---- faults ----
-expect 0 '0 not as expected' "$zksim" sweep "$incidents/disk-replaced.scn" --seeds "1..$(by_tier 5 60)" -j 1
+expect 0 '0 not as expected' "$zksim" sweep "$incidents/disk-replaced.scn" --seeds "1..$(volume 5 60)" -j 1
 printf '%s\n' 'servers 3' 'workload register rate=3/s' 'at 2s wipe-disk servers' 'run for 20s' > "$scratch/refused.scn"
 expect 1 'does not show why; no waiting client had a connection' "$zksim" run "$scratch/refused.scn"
 expect 0 '; no waiting client had a connection' "$zksim" run "$incidents/disk-replaced.scn"

@@ -4,8 +4,7 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 zksim=$1
 source tests/support/expect.sh
-slow=${ZKSIM_SLOW:-0}
-effort=--effort=$(is_slowest && echo 100 || echo 2)
+effort=--effort=$(volume 2 100)
 
 # unflawed SCENARIO FLAW prints the path of a copy without the line for that flaw.
 unflawed() {
@@ -51,20 +50,18 @@ expect 0 "committed-never-truncated needs either zk-4785 $fixed, or zk-4643 $fix
 for release in 3.8.5 3.9.3; do
     expect 1 'holds committed-never-truncated (expected to be violated)' "$zksim" run "$forgets" --set release=$release
 done
-while read -r scenario flaw seed tier; do
+while read -r scenario flaw seed; do
     for release in 3.8.0 3.9.3; do
-        if [ "$slow" -ge "$tier" ]; then
-            expect 0 "needs $flaw (no fix known)." "$zksim" run "$(unflawed "$scenario" "$flaw")" --seed "$seed" --set release=$release
-        fi
+        expect 0 "needs $flaw (no fix known)." "$zksim" run "$(unflawed "$scenario" "$flaw")" --seed "$seed" --set release=$release
     done
 done <<'END'
-bugs/ZOOKEEPER-4882 zk-4882       7  0
-flaws/overlook-gap  overlook-gap  1  0
-bugs/ZOOKEEPER-5094 zk-5094       1  1
-bugs/ZOOKEEPER-5010 zk-5010       1  1
-bugs/ZOOKEEPER-2846 zk-2846       2  1
-flaws/forget-moves  forget-moves  2  2
-flaws/forget-events forget-events 10 2
+bugs/ZOOKEEPER-4882 zk-4882       7
+flaws/overlook-gap  overlook-gap  1
+bugs/ZOOKEEPER-5094 zk-5094       1
+bugs/ZOOKEEPER-5010 zk-5010       1
+bugs/ZOOKEEPER-2846 zk-2846       2
+flaws/forget-moves  forget-moves  2
+flaws/forget-events forget-events 10
 END
 expect 0 'needs rewritten-snapshot (no fix known).' "$zksim" run "$(unflawed flaws/rewritten-snapshot rewritten-snapshot)" --set release=3.9.6
 for flaw in unsaved-epoch replaced-container observer-gap; do
@@ -121,9 +118,7 @@ expect 1 'needs zk-4712 (fixed in 3.9.3).' "$zksim" run tests/data/stalled-log-g
 
 # With zk-4712 a snapshot may begin during an election, and the next leader's SNAP replaces its tree.
 # This seed reaches snapshot_stage_leave_tree() with such a snapshot, which must not end zksim.
-if is_slowest; then
-    expect 0 'as expected' "$zksim" run tests/data/full-chaos.scn --seed 20 --set release=3.8.6
-fi
+expect 0 'as expected' "$zksim" run tests/data/full-chaos.scn --seed 20 --set release=3.8.6
 
 # From 3.9.4 on, a server refuses to start if the gap lies within one epoch.
 grep -v 'crash leader' "$scratch/gap.scn" > "$scratch/one-epoch.scn"

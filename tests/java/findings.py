@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOWEST, TOP, check, run_tests
+from harness import TOP, check, run_tests
 from java import CASES, LIBRARIES, compile_java, scenario
 from programs import FOLDER, call, has
 
@@ -39,7 +39,7 @@ def test_mistakes():
 
 
 def test_holders_that_go_on():
-    for kind in ("mutex logs", "latch knows", *["selector logs", "apache logs", "semaphore knows"] * IS_SLOWEST):
+    for kind in "mutex logs", "latch knows", "selector logs", "apache logs", "semaphore knows":
         has(holders(1, kind), "inspect holders is violated")
 
 
@@ -59,11 +59,10 @@ def test_work_and_watches_that_must_last():
 
     has(judged(1, "schedules", "watchesOnce"), "inspect watches is violated", "No copy ever ran a recurring line again",
         "loses a thread or a task to")
-    if IS_SLOWEST:
-        judged(0, "backsOff", "caches", two="losesAnotherSession")
-        scenario({"app": "Recurring fights"}, "inspect", "usually app runs copies=1", "at 2s reset app-1 | servers",
-                 seconds=600)
-        has(" ".join(call(1, "run", "app.scn").split()), "endless loop", "create ephemeral", "then ended the run")
+    judged(0, "backsOff", "caches", two="losesAnotherSession")
+    scenario({"app": "Recurring fights"}, "inspect", "usually app runs copies=1", "at 2s reset app-1 | servers",
+             seconds=600)
+    has(" ".join(call(1, "run", "app.scn").split()), "endless loop", "create ephemeral", "then ended the run")
 
 
 def test_client_addresses():
@@ -83,8 +82,7 @@ def test_junit():
     has(try_tests(0, *harmless, "PropertiesTest#ttlEnds", "PropertiesTest#wrongPortRefuses", "ServersTest"),
         "6 tests passed in 3 runs", "No faults were tried", "2 runs, 0 not as expected",
         "test servers in extendedTypesEnabled=true (it also holds for the servers without it)\n")
-    if IS_SLOWEST:
-        has(try_tests(2, "OlderTests#isSkipped"), "JUnit has run no test")
+    has(try_tests(2, "OlderTests#isSkipped"), "JUnit has run no test")
     wanted = {"OlderTests#passes ServersTest#restartKeepsTheData OlderTests#fails": "fails(OlderTests) fails with AssertionError: expected:<1> but was:<2>",
               "OlderTests#hangs": "probably hangs (OlderTests.java:", "OlderTests#exits": "a test calls System.exit(0) (OlderTests.java:"}
     scenario({f"tests{number}": "--junit " + tests for number, tests in enumerate(wanted)}, "program as found java -cp outer:" + LIBRARIES + " --junit",
@@ -99,12 +97,11 @@ def test_properties_of_test_servers():
     has(call(2, "run", "app.scn"), "in znode.container.checkIntervalMs=1 (add `set containerCheck 10ms`), "
         "znode.container.maxPerMinute (not simulated); that may be why a test is still running",
         "had tried to read or change the members of a test cluster (PropertiesTest.java:")
-    if IS_SLOWEST:
-        has(try_tests(0, "-Dzookeeper.skipACL=yes", "-Dzookeeper.snapCount=many", "-Dzookeeper.maxBatchSize=7",
-                      "--with=set batchSize 8", "PropertiesTest#wrongPortRefuses"),
-            "servers in zookeeper.maxBatchSize=7 (batchSize is 8 for all servers; run such tests apart), "
-            "zookeeper.snapCount=many (expected a number")
-        has((FOLDER / "zksim-try/tests.scn").read_text(encoding="utf-8"), "set      skipACL 1")
+    has(try_tests(0, "-Dzookeeper.skipACL=yes", "-Dzookeeper.snapCount=many", "-Dzookeeper.maxBatchSize=7",
+                  "--with=set batchSize 8", "PropertiesTest#wrongPortRefuses"),
+        "servers in zookeeper.maxBatchSize=7 (batchSize is 8 for all servers; run such tests apart), "
+        "zookeeper.snapCount=many (expected a number")
+    has((FOLDER / "zksim-try/tests.scn").read_text(encoding="utf-8"), "set      skipACL 1")
 
 
 run_tests(globals())

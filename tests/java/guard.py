@@ -7,7 +7,7 @@ import shlex
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOWEST, check, needs, run_tests
+from harness import check, run_tests
 from programs import FOLDER, call, has
 from server_jar import JAR, edited
 
@@ -25,7 +25,6 @@ def test_a_drawn_scenario_shows_what_broke():
 
 def test_twins_show_a_change_in_merged_shards():
     """The new jar grants a shorter session, and has another changed line that runs, and one that does not."""
-    needs(IS_SLOWEST)
     jar = edited("other", "DataTree.getChildren skips updateReadStat", "DataTree.getACL skips copyStat",
                  "ZooKeeperServer.processConnectRequest skips getMinSessionTimeout")
     (FOLDER / "a.scn").write_text("servers 1\nclients 1\nset sessionTimeout 3s\nrun for 3s\n"

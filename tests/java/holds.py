@@ -8,7 +8,7 @@ import sqlite3
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOWEST, check, needs, run_tests
+from harness import check, run_tests
 from programs import FOLDER, call, has
 from server_jar import JAR, edited
 
@@ -62,7 +62,6 @@ def test_overlaps_restarts_and_ends():
 
 def test_two_threads_apply_at_once():
     """A follower's old thread is still inside a transaction when its next role applies one."""
-    needs(IS_SLOWEST)
     lines = ("servers 3", "script client 1 at 3: create /a, at 1s set /a 1, at 2500ms create /b", "run for 4s",
              "at 1100ms reset server 1 | leader")
     hold = "at 900ms hold server 1 ZKDatabase.processTxn:{} 2s for 2s"
@@ -80,7 +79,6 @@ def observed(*lines):
 
 def test_an_old_thread_does_not_end_the_next_role():
     """It throws after the next election, because the server has no follower yet."""
-    needs(IS_SLOWEST)
     rows = observed("script client 1 at 1: at 1s create /a", "at 1100ms reset server 1 | leader",
                     "at 1s hold server 1 FollowerZooKeeperServer.getFollower 800ms for 1s",
                     "at 1s hold server 1 QuorumPeer.makeFollower 1s for 2s",
@@ -90,7 +88,6 @@ def test_an_old_thread_does_not_end_the_next_role():
 
 
 def test_a_learner_follows_only_between_transactions():
-    needs(IS_SLOWEST)
     rows = observed("script client 1 at 3: at 1s create /a", "at 900ms isolate server 1 for 1500ms",
                     "at 900ms hold server 1 DataTree.compareDigest 300ms", "run for 5s")
     steps = [name for name, _ in rows if name in ("thread-held", "delivered", "following")]
@@ -98,7 +95,6 @@ def test_a_learner_follows_only_between_transactions():
 
 
 def test_the_exception_that_ends_the_peer_is_the_cause_of_the_exit():
-    needs(IS_SLOWEST)
     has(call(1, "run", scenario(*RACE), edited("roleless", "quorum/QuorumPeer.run skips makeFollower")),
         "NullPointerException", "in QuorumPeer.run")
 
@@ -114,7 +110,6 @@ def test_refusals():
 
 
 def test_shrinking_keeps_the_hold_at_a_line():
-    needs(IS_SLOWEST)
     refusal = call(2, "run", scenario(*RACE, HOLD.replace("updateReadStat", "updateReadStat:1")), APACHE)
     place = f"updateReadStat:{refusal.split()[-1]}"
     name = scenario(*RACE, HOLD.replace("updateReadStat", place),
@@ -129,7 +124,6 @@ def test_shrinking_keeps_the_hold_at_a_line():
 
 def test_the_scenarios_of_known_bugs():
     """Debian's release is older than uncached-commit and deleted-log."""
-    needs(IS_SLOWEST)
     bugs = ("late-apply", "late-proposal", "nothing-to-truncate", "closed-snapshot", "uncommitted-config",
             "observer-gap", "dropped-request", "answer-after-move", "closing-connection", "returned-session",
             "stopped-master", "partial-trunc")

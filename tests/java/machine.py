@@ -15,7 +15,7 @@ import zipfile
 from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOWEST, TOP, ZKSIM, check, needs, run_tests, wait_until
+from harness import TOP, ZKSIM, check, run_tests, volume, wait_until, with_seed
 from java import compile_java, jars, scenario
 from programs import FOLDER, call, has, write
 
@@ -96,7 +96,7 @@ def one_server(*lines):
 
 
 def test_try_starts_a_jvm_for_each_worker_and_one_to_repeat_runs():
-    for jobs in (1, 2) if IS_SLOWEST else (1,):
+    for jobs in 1, 2:
         command = Command("try", "-cp", class_path(), "Needy", "connection", "--copies=1", "--seeds=1..3", f"-j{jobs}")
         has(command.ends(1), "no answer", "The worst one needs", "Its page is")
         check(len(command.seen) == jobs + 1, f"{len(command.seen)} JVMs with -j{jobs}")
@@ -129,8 +129,8 @@ def test_an_interrupted_shrink_keeps_its_scenario():
 
 
 def test_a_whole_shrink_with_two_workers():
-    needs(IS_SLOWEST)
-    command = Command("shrink", "apache/zk-2354", APACHE, "--set=dampVotes=1", "--effort=10", "-j2", "--report=a.html")
+    command = Command("shrink", "apache/zk-2354", APACHE, "--set=dampVotes=1", f"--effort={volume(1, 10)}", "-j2",
+                      "--report=a.html")
     has(command.ends(0), "dampVotes 1")
     check(len(command.seen) == 2, f"{len(command.seen)} JVMs")
 
@@ -153,11 +153,13 @@ def test_killed_processes():
         check(victim == "zksim" or "was killed (signal 9)" in text, text)
 
 
-def test_damped_votes():
+@with_seed
+def test_damped_votes(_, seed):
+    """The seed has a storm of votes."""
     def events(*more):
-        text = call(0, "sweep", "chaos", "--seeds=1..12", "-j1", APACHE, "--set=accept=all", "--format=json", *more)
+        text = call(0, "sweep", "chaos", f"--seeds={seed}..{seed}", "-j1", APACHE, "--set=accept=all", "--format=json",
+                    *more)
         return max(map(int, re.findall(r'"events": *(\d+)', text)))
-    needs(IS_SLOWEST)
     check(events() < events("--set=dampVotes=0"), "no storm is damped")
 
 
@@ -168,9 +170,8 @@ def test_full_heap():
         has(call(2, "run", "app.scn", ZKSIM_JAVA_HEAP=wrong), "expected a size from 128MiB")
     large = one_server("workload register rate=200/s read=0% value=60000", "run for 30s")
     has(call(3, "run", large, APACHE, ZKSIM_JAVA_HEAP="128MiB"), full)
-    if IS_SLOWEST:
-        call(0, "run", needy("heap"), JAVA_TOOL_OPTIONS="-Xmx99m", _JAVA_OPTIONS="-Xmx99m")
-        has(call(3, "run", needy("direct"), ZKSIM_JAVA_HEAP="128MiB"), full)
+    call(0, "run", needy("heap"), JAVA_TOOL_OPTIONS="-Xmx99m", _JAVA_OPTIONS="-Xmx99m")
+    has(call(3, "run", needy("direct"), ZKSIM_JAVA_HEAP="128MiB"), full)
 
 
 def test_limits_on_memory_and_threads():
@@ -206,19 +207,17 @@ def test_damaged_cache_with_an_odd_path_and_foreign_options():
     names = "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "JDK_JAVAC_OPTIONS", "_JAVA_LAUNCHER_DEBUG"
     has(call(0, *run, XDG_CACHE_HOME=odd, **dict.fromkeys(names, "--unknown")), digest)
     has(call(2, "run", "one.scn", APACHE, XDG_CACHE_HOME="\udcff"), "set XDG_CACHE_HOME to another folder")
-    if IS_SLOWEST:
-        call(0, "run", needy("connection"), XDG_CACHE_HOME=odd)
+    call(0, "run", needy("connection"), XDG_CACHE_HOME=odd)
 
 
 def test_asm_without_its_other_parts():
     for source in Path(TOP, "sim/plugin/java").rglob("*.java"):
         check("asm.commons" not in source.read_text(), f"{source} needs asm-commons")
-    if IS_SLOWEST:
-        with zipfile.ZipFile(jars("asm-all")) as whole, zipfile.ZipFile(FOLDER / "asm.jar", "w") as part:
-            for name in whole.namelist():
-                if "/commons/" not in name:
-                    part.writestr(name, whole.read(name))
-        call(0, "run", needy("connection"), ZKSIM_ASM="asm.jar", XDG_CACHE_HOME="a:b")
+    with zipfile.ZipFile(jars("asm-all")) as whole, zipfile.ZipFile(FOLDER / "asm.jar", "w") as part:
+        for name in whole.namelist():
+            if "/commons/" not in name:
+                part.writestr(name, whole.read(name))
+    call(0, "run", needy("connection"), ZKSIM_ASM="asm.jar", XDG_CACHE_HOME="a:b")
 
 
 def test_old_java():

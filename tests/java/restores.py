@@ -5,7 +5,7 @@ import re
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import TOP, check, needs, run_tests
+from harness import TOP, check, run_tests
 from programs import FOLDER, call, has
 from server_jar import JAR, edited
 
@@ -35,7 +35,6 @@ def test_a_bad_snapshot_and_its_crash():
 
 def test_purges_and_snaps():
     """The purge keeps no log from before its oldest snapshot, and a SNAP loses its znodes."""
-    needs(os.environ.get("ZKSIM_SLOW") == "2")
     jar = edited("careless", "PurgeTxnLog$1MyFileFilter.accept skips contains",
                  "ZKDatabase.deserializeSnapshot skips deserializeSnapshot")
     name = scenario("purge.scn", *ALONE, "workload register rate=500/s read=0%", "every 500ms crash server 1 for 10ms",
@@ -47,7 +46,6 @@ def test_purges_and_snaps():
 
 
 def test_a_refusal_is_quoted():
-    needs(os.environ.get("ZKSIM_SLOW") == "2")
     name = scenario("flip.scn", "clients 2", "workload register rate=8/s", "at 6s crash server 1 for 2s", "at 7s flip-bit server 1 log",
                     "run for 10s", "expect server 1 is follower")
     has(call(1, "run", name, f"--apache={JAR}", "--report=flip.html"), "It had ended itself at 8.500 s: status 1 after")
@@ -72,7 +70,6 @@ def test_known_bugs():
 
 def test_a_child_of_a_parent_that_is_created_again():
     """Debian's release is older than the bug, so the edits put it in."""
-    needs(os.environ.get("ZKSIM_SLOW") == "2")
     name = f"{HELD}/fuzzy-child.scn"
     edits = ("DataTree.createNode looks-up getNode", "../version/Info.MICRO = 5")
     call(0, "run", name, f"--apache={JAR}")

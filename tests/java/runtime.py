@@ -8,7 +8,7 @@ import sqlite3
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOWEST, check, run_tests
+from harness import check, run_tests, volume
 from java import CASES, LIBRARIES, compile_java, digest, jars, jdk, scenario
 from programs import FOLDER, call, has
 
@@ -49,7 +49,7 @@ def test_correct_programs():
     with contextlib.closing(sqlite3.connect(FOLDER / "app.db")) as history:
         passed = history.execute("SELECT count(*) FROM v_observations WHERE observation = 'passes'").fetchone()[0]
     check(passed == sum(2 * len(cases_of(name)) for name in names) + len(cases_of("State")), f"{passed} cases have passed")
-    sweep = "sweep", "app.scn", "--seeds=1..3" if IS_SLOWEST else "--seeds=1..2"
+    sweep = "sweep", "app.scn", f"--seeds=1..{volume(2, 3)}"
     check(digest(*sweep, "-j1") == digest(*sweep, "-j2"), "the digests differ")
     check([path.name for path in (FOLDER / "tree").rglob("*")] == ["real", "file"], "a copy has changed the real disk")
 

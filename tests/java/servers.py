@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOW, IS_SLOWEST, check, needs, run_tests
+from harness import IS_SLOW, check, needs, run_tests
 from programs import FOLDER, call, has, write
 from server_jar import JAR, add_libraries, edited, source_tree
 
@@ -76,7 +76,7 @@ def test_a_jar_overrules_the_tuning_of_random_scenarios():
 
 
 def test_the_chaos_of_the_library():
-    needs(os.environ.get("ZKSIM_SLOW") == "2")
+    needs(IS_SLOW)
     library = Path(__file__).resolve().parents[2] / "scenarios"
     files = sorted(set(library.glob("chaos*.scn")) - {library / "chaos-commit.scn"})
     text = call(1, "sweep", *files, APACHE, "--seeds=1", "-j1", "--format=json")  # The jar has bugs.
@@ -112,7 +112,7 @@ def test_layouts_in_a_rolling_upgrade():
 
 
 def test_old_releases():
-    needs(os.environ.get("ZKSIM_SLOW") == "2")
+    needs(IS_SLOW)
     name = scenario(*CALM, "run for 1s")
     has(call(2, "run", name, edited("older", "../version/Info.MINOR = 5")), "it is ZooKeeper 3.5.", "from 3.6.0 on")
     text = call(0, "sweep", name, edited("old", "../version/Info.MINOR = 6"), "--seeds=1..2", "-j1")
@@ -182,20 +182,18 @@ def test_two_jars():
     log.write_bytes(log.read_bytes().replace(b"\1\0\2no", b"\1\0\3yes").replace(b"Unable to truncate", b"Failed to truncate"))
     name = scenario("servers 1", "clients 1", "set writeBack 0", "set sessionTimeout 40s", "script client 1: create /a 1, wait 32s, create /b 1, create /c 1",
                     "at 35s kill servers for 10ms", "run for 37s")
-    is_long = os.environ.get("ZKSIM_SLOW") == "2"
-    text = guard(1, name, "--apache=patched", "--base", JAR, *(() if is_long else ("--no-shrink",)))
+    text = guard(1, name, "--apache=patched", "--base", JAR)
     has(text, "BROKE: ", "durable-acknowledged-writes", "FileTxnLog.<init> at FileTxnLog.java:", "with the new jar, 0 of ")
-    if is_long:
-        has((FOLDER / re.search(r"its page: +(.*)", text)[1]).read_text(), "server-1")
-        text = call(0, "compare", name, APACHE, "--base=patched", "--seeds=1..2", "-j1")
-        has(text, "Different: ", "The base fails 2 of 2")
-        result = json.loads(guard(0, name, APACHE, "--base=patched", "--no-shrink", "--format=json"))
-        check([one["result"] for one in result["differences"]][:1] == ["mended"], result)
-        check([one["text"] for one in result["changed_code"]["not_exercised"]] == ["FileTxnLog.truncate"], result)
+    has((FOLDER / re.search(r"its page: +(.*)", text)[1]).read_text(), "server-1")
+    text = call(0, "compare", name, APACHE, "--base=patched", "--seeds=1..2", "-j1")
+    has(text, "Different: ", "The base fails 2 of 2")
+    result = json.loads(guard(0, name, APACHE, "--base=patched", "--no-shrink", "--format=json"))
+    check([one["result"] for one in result["differences"]][:1] == ["mended"], result)
+    check([one["text"] for one in result["changed_code"]["not_exercised"]] == ["FileTxnLog.truncate"], result)
 
 
 def test_four_letter_words():
-    needs(IS_SLOWEST)
+    needs(IS_SLOW)
     write("assert zk.server_version() >= (3, 6) and zk.command(b'isro') == 'rw' and 'whitelist' in zk.command()\n"
           "assert 'Mode' in zk.command(b'srvr'); zksim.observation('done')()",
           "servers 1", "set fourLetterWords envi,isro", "expect observed done", seconds=5)

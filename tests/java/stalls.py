@@ -6,7 +6,7 @@ import re
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOWEST, check, needs, run_tests
+from harness import check, run_tests
 from programs import FOLDER, call, has
 from server_jar import JAR, edited
 
@@ -64,7 +64,6 @@ def test_the_installed_jar_stalls_only_by_its_known_bug():
 
 
 def test_a_reconfiguration_may_wait_for_the_election_port():
-    needs(IS_SLOWEST)
     call(0, "sweep", scenario("reconfig"), f"--apache={JAR}", "--seeds=4..13", "-j1")
 
 

@@ -96,8 +96,7 @@ if is_slow; then
     expect_status 1 test -e class/ann/LEFT
     expect 1 'fork signal socket chdir write' "$zksim" lab check class/ann --lab lab --test calls
     expect 1 'scenario proc' "$zksim" lab check class/ann --lab lab --test files
-fi
-if is_slowest; then
+
     make_lab loops logs
     # Only the first copy is waited for, so the time is enough.
     sed -i 's/^program 2/program 4/; /^at/d' lab/loops.scn

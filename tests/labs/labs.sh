@@ -2,7 +2,7 @@
 # tests/labs/labs.sh ZKSIM: correct solutions get all points, a lab's beginning does not, and a mistake fails the tests that its patch names.
 # That is tried with lab 1.  With ZKSIM_SLOW=1, each lab checks its solution and the three idle submissions.
 # Where Python is a lab's second language, its solution takes all tests in labs 1 and 6, and otherwise the first one.
-# Lab 1 also checks two more mistakes, and two idle submissions in Python.
+# Lab 1 also checks a sample of its other submissions, and two idle submissions in Python.
 # With ZKSIM_SLOW=2, every submission is checked on two ranges of seeds.  They lie in build/labs/LAB/ afterwards.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
@@ -18,20 +18,20 @@ expect_status 0 measure solutions --count 0
 expect_status 0 measure mistakes --count 0 --language python
 expect_status 0 measure solutions --count 0 --language python
 
-if is_slowest; then
-    # These take over an hour, so every row goes to the log.  `expect` would keep only the first ones.
-    for language in c python; do
-        for kind in solutions mistakes; do
-            measure "$kind" --ranges 2 --language "$language" "-j$(nproc)"
-        done
+if is_slow; then
+    # All submissions take over an hour, so every row goes to the log.  `expect` would keep only the first ones.
+    sample=(--first-labs "$(volume 1 100)" --ranges "$(volume 1 2)" "-j$(nproc)")
+    measure mistakes "${sample[@]}" --count "$(volume 2 100)"
+    measure solutions "${sample[@]}" --count "$(volume 1 100)"
+    for kind in solutions mistakes; do
+        measure "$kind" "${sample[@]}" --count "$(volume 1 100)" --language python
     done
-elif is_slow; then
     expect_status 0 measure solutions --only solution
     expect_status 0 measure mistakes --only does-nothing,refuses,says-maybe
-    expect_status 0 measure mistakes 1 --count 2
     expect_status 0 measure solutions 1 6 10 11 --only solution --language python
     for solution in "$built"/*/python/solution; do
         lab=$(basename "${solution%/python/*}")
+        [[ $lab != [16]-* ]] || continue
         first=$(sed -n 's/^\[\(.*\)\]$/\1/p' "$labs/$lab/lab.ini" | sed -n 2p)
         expect_status 0 "$zksim" lab check "$solution" --lab "$labs/$lab" --test "$first" --report /dev/null
     done

@@ -13,7 +13,7 @@ import sys
 from pathlib import Path
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOWEST, TOP, ZKSIM, check, needs, run_tests
+from harness import TOP, ZKSIM, check, run_tests, volume
 
 OTHER_SEEDS = 50001
 
@@ -78,7 +78,7 @@ def test_flaws(folder):
     rows = [line.split("\t") for line in Path(TOP, "docs/results/detection.tsv").read_text().splitlines()[1:]]
     flaws = [flaw for flaw, ranges, found, *_ in rows if found == ranges]
     seconds, faults, needed, steps = [], 0, 0, 0
-    for flaw in flaws if IS_SLOWEST else ("elect-older-zxid",):
+    for flaw in list(dict.fromkeys(["elect-older-zxid", *flaws]))[:volume(1, len(flaws))]:
         arguments = ("chaos", "--flaw", flaw, "--seed", first_seed(folder, flaw))
         before = cpu_seconds()
         causes, _ = report(folder, *arguments)
@@ -109,7 +109,6 @@ def test_innocent_fault(folder):
 
 def test_failure_that_shrinks_slowly(folder):
     """The usual effort leaves 38 faults, which are too many to try."""
-    needs(IS_SLOWEST)
     causes, screen = report(folder, "chaos", "--flaw", "zk-2846", "--seed", "326")
     check(any(fault["is_cause"] for fault in causes["faults"]), causes["sentence"])
     check_command(folder, causes, screen)

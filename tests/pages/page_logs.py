@@ -12,7 +12,7 @@ import sys
 from pathlib import Path
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOWEST, TOP, ZKSIM, check, run_tests, zksim
+from harness import TOP, ZKSIM, check, run_tests, volume, zksim
 
 IS_SLOW = os.environ.get("ZKSIM_SLOW") in ("1", "2")
 HELD, LOST, STATE = range(3)
@@ -143,7 +143,7 @@ def slow_test_harmless_truncation(folder):
 
 def slow_test_correct_servers_come_to_no_harm(folder):
     """Seeds 13 and 18 have so many faults that the page cannot follow them all."""
-    for seed in range(1, 41) if IS_SLOWEST else (13, 18):
+    for seed in list(dict.fromkeys([13, 18, *range(1, 41)]))[:volume(2, 40)]:
         logs = check_disks(folder, "chaos", "tests/data/full-chaos.scn", "--seed", str(seed), level="messages" if seed % 3 else "ops")
         check(not any(marks & HARM for layer in (HELD, LOST) for log in logs.at(layer).values() for _, marks in log.values()), f"seed {seed}")
 

@@ -9,7 +9,7 @@ import sys
 import xml.etree.ElementTree
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOW, IS_SLOWEST, TOP, ZKSIM, check, needs, run_tests, with_seed, zksim
+from harness import IS_SLOW, TOP, ZKSIM, check, needs, run_tests, volume, with_seed, zksim
 
 SVG = "{http://www.w3.org/2000/svg}"
 FORMS = {"wide": (900, 600), "narrow": (366, 500)}
@@ -328,7 +328,8 @@ def check_arrows(path):
 def test_arrows(folder):
     with open(os.path.join(TOP, "docs/results/detection.tsv"), encoding="utf-8") as file:
         rows = [line.split("\t") for line in file.read().splitlines()[1:]]
-    for flaw in [flaw for flaw, ranges, found, *_ in rows if found == ranges] if IS_SLOWEST else ("zk-2355", "zk-4785"):
+    flaws = list(dict.fromkeys(["zk-2355", "zk-4785", *(flaw for flaw, ranges, found, *_ in rows if found == ranges)]))
+    for flaw in flaws[:volume(2, len(flaws))]:
         sweep = subprocess.run([ZKSIM, "sweep", "chaos", "--flaw", flaw, "--seeds", "1..5000", "--fail-fast", "-j", "1"],
                                cwd=folder, capture_output=True, text=True, timeout=600, check=False)
         check_arrows(record(folder, flaw, "run", "chaos", "--flaw", flaw, "--seed", re.search(r"--seed (\d+)", sweep.stdout)[1]))

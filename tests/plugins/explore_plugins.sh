@@ -99,9 +99,7 @@ expect 0 'no search with a crash was complete' explore --states 20
 
 # ---- classic mistakes, with no plan ----
 if is_slow; then
-    flaws=(no-fsync counts-twice)
-    if is_slowest; then flaws+=(forgets-promise takes-first-value); fi
-    for flaw in "${flaws[@]}"; do
+    for flaw in no-fsync counts-twice forgets-promise takes-first-value; do
         expect 1 'A replay confirms it' "$zksim" explore tests/data/plugins/multi-paxos.scn --flaw "$flaw"
     done
 fi

@@ -106,10 +106,8 @@ if is_slow; then
         '.name="a name that is too long for the string itself"' '.votes[1].term=0' '.flags[2]=true' '.store[x]="1"' '.last[4]=0' \
         '.peers[2]=3' '.queue[3]=65' '.pairs[0]={"first":1,"second":2}' '.some=0' '.none=null' '.owned.term=3' '.shared=8' \
         '.callback="<function>"'
-    if is_slowest; then
-        CXX=clang++ record cpp cpp-clang
-        expect_status 0 diff "$scratch/cpp.txt" "$scratch/cpp-clang.txt"
-    fi
+    CXX=clang++ record cpp cpp-clang
+    expect_status 0 diff "$scratch/cpp.txt" "$scratch/cpp-clang.txt"
 fi
 
 conclude fields

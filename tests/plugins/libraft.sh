@@ -14,7 +14,7 @@ if ! echo '#include <raft.h>' | cc -E - > /dev/null 2>&1; then
     exit
 fi
 
-expect 0 ' 0 not as expected' "$zksim" sweep $folder/libraft.scn --seeds 1..20
+expect 0 ' 0 not as expected' "$zksim" sweep $folder/libraft.scn --seeds "1..$(volume 5 20)"
 expect 0 'always at most 1 leads per term' "$zksim" run $folder/last-voter.scn
 if echo '#include <raft.h>' | cc -E -dM - | grep RAFT_VERSION_NUMBER > /dev/null; then # 0.22
     for name in failed-write failed-writes stuck no-leader; do

@@ -21,19 +21,15 @@ finds paxos-restart no-fsync
 
 if is_slow; then
     completes paxos-restart
-    expect 0 '20 runs, 0 not as expected' "$zksim" sweep $folder/paxos.scn --seeds 1..20 -j 1
+    completes paxos-race
+    seeds=$(volume 20 1000)
+    expect 0 "$seeds runs, 0 not as expected" "$zksim" sweep $folder/paxos.scn --seeds "1..$seeds" -j 1
     for flaw in no-fsync takes-first-value counts-twice; do
         expect 1 "$broken" "$zksim" sweep $folder/paxos.scn --flaw $flaw --seeds 1..1000 --until-violated -j 1
     done
-    for flaw in forgets-promise no-fsync takes-first-value; do
+    for flaw in forgets-promise no-fsync takes-first-value counts-twice; do
         finds paxos $flaw
     done
-fi
-
-if is_slowest; then
-    finds paxos counts-twice
-    completes paxos-race
-    expect 0 '1000 runs, 0 not as expected' "$zksim" sweep $folder/paxos.scn --seeds 1..1000 -j 1
 fi
 
 conclude paxos

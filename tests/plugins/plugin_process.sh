@@ -52,7 +52,7 @@ expect 0 ' 0 not as expected' "$zksim" sweep case.scn --seeds 1..10 -j 1
 scenario numbers 'nodes 2 node' 'ask nodes: do $, do $' 'always at most 1 asked per request' \
     'always same argument in asked per request' 'run for 1s'
 expect 0 'complete: every order' "$zksim" explore case.scn --crashes 2 --restarts 2
-if is_slowest; then # one process makes more requests than the room between two lives
+if is_slow; then # one process makes more requests than the room between two lives
     scenario numbers 'nodes 1 node' 'ask nodes every 1us: do $' 'at 8500ms crash node 1 for 1ms' 'set bootTime 1ms' \
         'run for 8510ms'
     expect 0 ' 1 crash,' "$zksim" run case.scn --history long.db

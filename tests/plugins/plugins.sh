@@ -14,7 +14,7 @@ compile_with() { # 'VARIABLE=VALUE...'
 
 effort=--effort=$(by_tier 1 100)
 
-expect 0 ' 0 not as expected' "$zksim" sweep scenarios/protocols/*.scn --seeds "1..$(is_slowest && echo 4 || echo 1)"
+expect 0 ' 0 not as expected' "$zksim" sweep scenarios/protocols/*.scn --seeds "1..$(volume 1 4)"
 
 # The first protocol of one's own notices when it no longer does what its title says.
 (cd "$scratch" && "$zksim" new mine && sed -i 's/^ *zksim_arm(.*//' mine/mine.c) > /dev/null

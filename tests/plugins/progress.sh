@@ -132,7 +132,7 @@ done
 
 # ---- chaos and shrinking ----
 scenario "$adds" 'always requests succeed within 3s' 'always nodes agree in the end on counter within 3s' 'chaos 1s..8s' 'quiet from 8s' 'run for 20s'
-expect 0 ' 0 not as expected' "$zksim" sweep "$scratch/s.scn" --seeds "1..$(by_tier 10 300)" --strict -j 1
+expect 0 ' 0 not as expected' "$zksim" sweep "$scratch/s.scn" --seeds "1..$(volume 10 300)" --strict -j 1
 for flaw in needs-all forgets; do
     scenario "$adds" "flaw $flaw" 'always requests succeed within 2s' 'always nodes agree in the end on counter within 2s' \
         'at 1s pause node 1 for 200ms' 'at 3s kill nodes for 500ms' 'at 5s crash node 3' 'run for 12s'

@@ -16,9 +16,8 @@ if [ ! -f "$(cc -print-file-name=libzookeeper_st.a)" ]; then
 fi
 
 # ---- master election under chaos ----
-seeds=20
-! is_slowest || seeds=500
-expect 0 ' 0 not as expected' "$zksim" sweep $master --seeds 1..$seeds --strict
+seeds=$(volume 20 500)
+expect 0 ' 0 not as expected' "$zksim" sweep $master --seeds "1..$seeds" --strict
 expect 1 "violated $rule" "$zksim" sweep $master --seeds 1..50 --flaw trusts-retry --fail-fast
 digest=$("$zksim" sweep $master --seeds 1..4 2> /dev/null | grep '^digest ')
 expect 0 "${digest:-no digest}" "$zksim" sweep $master --seeds 1..4 -j2

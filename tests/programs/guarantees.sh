@@ -21,7 +21,7 @@ run() {
 holds() { expect 0 'as expected' run "$@" 'expect all guarantees'; }
 
 # ---- no false alarm ----
-expect 0 ' 0 not as expected' "$zksim" sweep varied.scn --seeds "1..$(if is_slowest; then echo 40; else echo 2; fi)"
+expect 0 ' 0 not as expected' "$zksim" sweep varied.scn --seeds "1..$(volume 2 40)"
 
 program hung 'zk.exists("/a", print)' 'zk.add_listener(lambda state: state == "CONNECTED" and time.sleep(999))' 'time.sleep(999)'
 program slow 'zk.stop()' 'KazooClient(hosts, connection_retry=dict(max_tries=-1, delay=500, max_delay=500)).start()' 'time.sleep(999)'

@@ -4,7 +4,7 @@ import os
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOWEST, check, run_tests
+from harness import check, run_tests
 from programs import FOLDER, call, completes, has, run, write
 
 
@@ -164,8 +164,7 @@ def test_what_an_import_keeps_is_the_copys_own():
         "assert own == time.time() if sys.argv[1] == '8' else own\n"
         "from kazoo.client import KazooClient; zk = KazooClient(); zk.start()\n"
         "sys.argv[1] == '8' or zk.create(f'/{own}'); zksim.observation('done')()")
-    tried = range(len(values)) if IS_SLOWEST else (0, 6, 9)
-    lines = [f"program 2 as {chr(97 + index)}-kind app.py {index}" for index in tried]
+    lines = [f"program 2 as {chr(97 + index)}-kind app.py {index}" for index in range(len(values))]
     (FOLDER / "app.scn").write_text("\n".join([*lines, "expect observed done", "run for 3s", ""]))
     call(0, "run", "app.scn")
 

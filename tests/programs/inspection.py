@@ -8,7 +8,7 @@ import sys
 import textwrap
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOWEST, check, needs, run_tests
+from harness import check, run_tests
 from programs import FOLDER, call, has, write
 
 IDLE = "\nwhile True: time.sleep(5)"
@@ -40,23 +40,20 @@ def test_holders_that_go_on():
     holder("holders", "if state == 'LOST': ok = False", "while ok: time.sleep(0.3)")
     holder("holders", "say(state)", "say(zk.client_id)\nwhile ok: time.sleep(1)")
     holder("holders", "ok = False", "while True: say('works'); time.sleep(1)")
-    if IS_SLOWEST:
-        holder("holders", "print(state)", "while ok: time.sleep(1)")
-        holder("holders", "ok = False", "while True: print('works'); time.sleep(1)")
+    holder("holders", "print(state)", "while ok: time.sleep(1)")
+    holder("holders", "ok = False", "while True: print('works'); time.sleep(1)")
     holder("holders", "pass", "threading.Event().wait()", "zk.Semaphore('/s', max_leases=2)", copies=3)
     holder("holders", "pass", "time.sleep(99)", "(zk.WriteLock if me else zk.ReadLock)('/l')")
     finds("holders", FIRST + "zk.Election('/e').run(lambda: time.sleep(99))", EXPIRE_HOLDER, seconds=20)
 
 
 def test_an_expired_session_is_named():
-    needs(IS_SLOWEST)
     write("zk.add_listener(lambda state: state == 'LOST' and zk._stopped.set())" + IDLE, "inspect",
           "usually app copies=1 sessions=1", EXPIRE_HOLDER, seconds=70)
     has(call(1, "run", "app.scn"), "is told that its session has expired, and connects no new handle")
 
 
 def test_an_assertion_after_a_lost_update():
-    needs(IS_SLOWEST)
     race = "zk.ensure_path('/n'); n = zk.get('/n')[0]; time.sleep(2); zk.set('/n', n + b'x'); time.sleep(2)\n"
     for end in ("assert not zk.get('/n')", "try: assert not zk.get('/n')\nexcept Exception: pass"):
         write(race + end, "inspect", copies=2)
@@ -66,21 +63,18 @@ def test_an_assertion_after_a_lost_update():
 
 
 def test_holders_that_stop_or_share():
-    if IS_SLOWEST:
-        holder("", "ok = False", "while ok: print('works'); time.sleep(1)")
-        holder("", "ok = False", "while True: ok and print('works'); time.sleep(1)")
+    holder("", "ok = False", "while ok: print('works'); time.sleep(1)")
+    holder("", "ok = False", "while True: ok and print('works'); time.sleep(1)")
     holder("", "pass", "while zk.connected: time.sleep(1)")
     holder("", "globals().update(ok=False)", "while True: ok and say('works'); time.sleep(1)")
     holder("", "pass", "fenced = zk.transaction(); fenced.check('/l/' + min(zk.get_children('/l')), -1); fenced.commit(); time.sleep(99)")
     holder("", "pass", "time.sleep(99)", "zk.ReadLock('/l')")
-    if IS_SLOWEST:
-        holder("", "pass", "time.sleep(99)", "zk.Semaphore('/s', max_leases=2)")
+    holder("", "pass", "time.sleep(99)", "zk.Semaphore('/s', max_leases=2)")
     holder("", "pass", "zksim.acquired(zk).ends(); time.sleep(99)")
 
 
 def test_former_holders_that_repeat_their_work():
-    if IS_SLOWEST:
-        holder("holders", "ok = False", "while True: open('ledger', 'a').write('paid'); time.sleep(1)")
+    holder("holders", "ok = False", "while True: open('ledger', 'a').write('paid'); time.sleep(1)")
     finds("holders", FIRST + textwrap.dedent("""
         def work():
             threading.Timer(1, work).start()
@@ -101,11 +95,10 @@ def test_former_holders_that_finish_or_idle():
 def test_where_a_step_of_a_holder_ends():
     holder("holders", "ok = False", "while True:\n    zk.set('/', b'')\n    if not ok: break\n    time.sleep(17)")
     batch = "while {}:\n    for _ in range(20): print('works'); time.sleep(0.5)\n    time.sleep({})"
-    if IS_SLOWEST:
-        holder("", "ok = False", batch.format("ok", 0), seconds=30)
-        holder("", "ok = False", "while ok: zk.set('/', b''); time.sleep(17)")
-        holder("", "ok = False", batch.format("ok", 2), seconds=30)
-        holder("holders", "ok = False", batch.format("True", 2), seconds=30)
+    holder("", "ok = False", batch.format("ok", 0), seconds=30)
+    holder("", "ok = False", "while ok: zk.set('/', b''); time.sleep(17)")
+    holder("", "ok = False", batch.format("ok", 2), seconds=30)
+    holder("holders", "ok = False", batch.format("True", 2), seconds=30)
 
 
 def test_excuses_of_holders_are_narrow():
@@ -129,7 +122,7 @@ def test_work_of_holders_after_a_failed_attempt():
             lock.release(); time.sleep(3)"""
     cases = [("holders", "True", "time.sleep(1)"), ("", "got", "time.sleep(1)"),
              ("holders", "True", "zk.set('/', b''); time.sleep(1)"), ("", "True", "print(got); time.sleep(1)")]
-    for wanted, *parts in cases[:None if IS_SLOWEST else 2]:
+    for wanted, *parts in cases:
         finds(wanted, source.format(*parts), "at 5s crash app-1 for 12s")
 
 
@@ -139,9 +132,8 @@ def test_unseen_work_of_holders():
     for work, is_unseen in (("pass", True), ("print('works')", False)):
         write(f"with zk.Lock('/l'):\n    print('holds')\n    while True: {work}; time.sleep(1)", "inspect", seconds=4)
         check(("cannot tell" in call(0, "run", "app.scn", "--strict")) == is_unseen, work)
-        if IS_SLOWEST:
-            text = call(0, "try", "app.py", "--seeds=1..1", "--faults=clog", "--copies=1")
-            check(text.count("cannot tell") == is_unseen and ("No copy goes on" in text) != is_unseen, text)
+        text = call(0, "try", "app.py", "--seeds=1..1", "--faults=clog", "--copies=1")
+        check(text.count("cannot tell") == is_unseen and ("No copy goes on" in text) != is_unseen, text)
 
 
 def test_assertions():
@@ -302,9 +294,9 @@ def test_try_begins_with_the_classic_faults_of_the_holder():
     write("time.sleep(2 - me)\nwith zk.Lock('/l'):\n    while True: time.sleep(1); print('working')")
     has(call(1, "try", "app.py", "--seeds=1..1", "--faults=expire"), "fails at a fault point: inspect holders")
     has((FOLDER / "zksim-try/app-point-1.scn").read_text(), '"sending ping" expire on app-3')
-    if IS_SLOWEST:  # This job outlasts a session only if the fault comes at its start.
-        write("while True:\n    with zk.Lock('/l'): time.sleep(11.5); print('done'); time.sleep(0.1)")
-        has(call(1, "try", "app.py", "--seeds=1..1", "--faults=expire"), "fails at a fault point: inspect holders")
+    # This job outlasts a session only if the fault comes at its start.
+    write("while True:\n    with zk.Lock('/l'): time.sleep(11.5); print('done'); time.sleep(0.1)")
+    has(call(1, "try", "app.py", "--seeds=1..1", "--faults=expire"), "fails at a fault point: inspect holders")
     write("while True: zk.retry(zk.exists, '/'); time.sleep(2)")
     text = call(0, "try", "app.py", "--seeds=1..3", "--copies=1", "--faults=expire,isolate,lose-answer",
                 "--without=connection-errors")

@@ -1,8 +1,5 @@
 #!/usr/bin/python3
-"""tests/programs/recipes.py ZKSIM: chaos, shrink and why on the programs in scenarios/programs.
-
-ZKSIM_SLOW=2 also shrinks each failure of docs/results/programs.md.
-"""
+"""tests/programs/recipes.py ZKSIM: chaos, shrink and why on the programs in scenarios/programs."""
 import contextlib
 import importlib.metadata
 import importlib.util
@@ -15,7 +12,7 @@ import sys
 from pathlib import Path
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOWEST, SCRATCH, TOP, ZKSIM, check, run_tests, zksim
+from harness import SCRATCH, TOP, ZKSIM, check, needs, run_tests, volume, with_seed, zksim
 
 if not all(map(importlib.util.find_spec, ("kazoo", "greenlet"))):
     print("SKIPPED: programs need python3-kazoo and python3-greenlet")
@@ -63,32 +60,42 @@ def write(*lines, program=""):
     return str(FOLDER / "app.scn")
 
 
+def failing_seed(name):
+    runs = sweep("programs/" + name, 50, "-j1", "--fail-fast")
+    seeds = [run["seed"] for run in runs if any(FAULTS[name][0] in finding for finding in findings(run))]
+    check(seeds, f"{name}: {list(map(findings, runs))}")
+    return seeds[0]
+
+
+def check_shrinking(name, seed):
+    failure, cause = FAULTS[name]
+    small = zksim("shrink", "programs/" + name, "--seed", str(seed), "-j1", f"--effort={volume(2, 100)}")
+    faults = faults_of(small)
+    check(failure in small and len(faults) <= 3 and re.search(cause, "".join(faults)), small)
+    check(name != "counter-twice" or re.search("^run for +[1-4]s", small, re.M), small)
+    check(small.split("\n")[0] == (PROGRAMS / f"{name}.scn").read_text().split("\n")[0], "the title stays")
+
+
 def test_chaos_finds_each_fault():
-    for name in FAULTS if IS_SLOWEST else ["counter-twice", "expired-holder", "barrier-hangs"]:
-        failure, cause = FAULTS[name]
-        scenario = "programs/" + name
-        runs = sweep(scenario, 50, "-j1", *([] if IS_SLOWEST else ["--fail-fast"]))
-        seeds = [run["seed"] for run in runs if any(failure in finding for finding in findings(run))]
-        check(seeds, f"{name}: {list(map(findings, runs))}")
-        if IS_SLOWEST:
-            small = zksim("shrink", scenario, "--seed", str(seeds[0]), "-j1")
-            faults = faults_of(small)
-            check(failure in small and len(faults) <= 3 and re.search(cause, "".join(faults)), small)
-            check(name != "counter-twice" or re.search("^run for +[1-4]s", small, re.M), small)
-            check(small.split("\n")[0] == (PROGRAMS / f"{name}.scn").read_text().split("\n")[0], "the title stays")
-            others = [run["seed"] for run in runs if not run["as_expected"] and run["seed"] not in seeds]
-            print(f"{name}: {len(seeds)} of {len(runs)} seeds, first {seeds[0]}, shrunk to {faults}; other failures: {others}", flush=True)
+    for name in sorted(FAULTS.keys() - {"read-write-lock"}):
+        check_shrinking(name, failing_seed(name))
+
+
+@with_seed
+def test_deadlock_needs_no_fault(_, seed):
+    """With some seeds, a little effort leaves a fault."""
+    needs("read-write-lock" in FAULTS, "kazoo 2.8")
+    check_shrinking("read-write-lock", seed)
 
 
 def test_correct_programs_hold_and_repeat():
-    seeds = 200 if IS_SLOWEST else 2
-    for name in CORRECT if IS_SLOWEST else ["lock-holder", "watches"]:
+    seeds = volume(2, 200)
+    for name in CORRECT:
         runs = sweep("programs/" + name, seeds, "-j1")
         failed = {run["seed"]: findings(run) for run in runs if not run["as_expected"]}
         check(len(runs) == seeds and not failed, f"{name}: {failed}")
-        if IS_SLOWEST or name == "watches":
-            again = sweep("programs/" + name, seeds, "-j2")
-            check([run["digest"] for run in runs] == [run["digest"] for run in again], f"{name}: other digests at -j2")
+        again = sweep("programs/" + name, seeds, "-j2")
+        check([run["digest"] for run in runs] == [run["digest"] for run in again], f"{name}: other digests at -j2")
 
 
 def test_programs_are_clients_and_no_servers():
@@ -131,6 +138,4 @@ with (lock := threading.Lock()), lock:
     check(step and 2.5 < float(step[1]) < 5 and 4 < float(step[2]) < 6.5, text)
 
 
-if not IS_SLOWEST:
-    del test_why_dates_a_hang_by_its_cause
 run_tests(globals())

@@ -4,7 +4,7 @@ import os
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOWEST, check, needs, run_tests
+from harness import check, run_tests, volume
 from programs import FOLDER, call, has, write
 
 IDLE = "\nthreading.Event().wait()"
@@ -24,25 +24,22 @@ def test_a_task_that_dies():
     has(judged(1, source, LOSE, copies=2), "A living copy never ran a recurring line again", "app.py:3 exists",
         "loses a thread or a task to ConnectionLoss")
     has(call(1, "check", "app.db"), "never ran a recurring line again")
-    if IS_SLOWEST:
-        call(0, "shrink", "app.scn", "-j1", "-o", "small.scn")
-        has(call(0, "run", "small.scn"), "ran a recurring line again")
+    call(0, "shrink", "app.scn", "-j1", f"--effort={volume(1, 100)}", "-o", "small.scn")
+    has(call(0, "run", "small.scn"), "ran a recurring line again")
 
 
 def test_a_role_that_nobody_takes_again():
     source = "role = zksim.leading(zk); zk.add_listener(lambda state: role.ends())" + IDLE
     has(judged(1, source, RESET), "No copy ever became the leader again")
-    if IS_SLOWEST:
-        has(judged(1, """
-            while True:
-                try:
-                    lock = zk.Lock('/l'); lock.acquire(timeout=1); zk.set('/', b''); lock.release()
-                except Exception: print('failed')
-                time.sleep(2)""", "at 3s lose-answer app-1 setData", copies=2), "No copy ever got the lock again")
+    has(judged(1, """
+        while True:
+            try:
+                lock = zk.Lock('/l'); lock.acquire(timeout=1); zk.set('/', b''); lock.release()
+            except Exception: print('failed')
+            time.sleep(2)""", "at 3s lose-answer app-1 setData", copies=2), "No copy ever got the lock again")
 
 
 def test_a_loop_that_runs_wild():
-    needs(IS_SLOWEST)
     source = "zk.create('/me', ephemeral=True)\nwhile True:\n    try: zk.retry(zk.get, '/me'); time.sleep(2)\n"
     has(judged(1, source + "    except Exception: pass", "at 1s expire app-1"), "endless loop", "again at app.py:4")
 
@@ -52,17 +49,15 @@ def test_a_certain_loop_ends_the_run():
     text = judged(1, source, RESET, "usually app runs copies=1", "usually app copies=1 ephemerals=1", seconds=9000)
     check("ephemerals is violated" not in has(text, "again at app.py:4", "then ended the run"), text)
     has(call(1, "check", "app.db"), "endless loop")
-    if IS_SLOWEST:
-        has(judged(0, source, RESET, "usually app spins copies=1", seconds=70), "slowed down a loop that polls")
-        judged(0, source, RESET, "usually app runs copies=1", "at 60s crash app-1 for 1s", seconds=90)
-        judged(0, source, RESET, "usually app runs copies=2", "at 3s crash app-2", copies=2, seconds=70)
-        late = "threading.Timer(65, zksim.observation('late')).start()\n"
-        judged(0, late + source, RESET, "usually app runs copies=1", "expect observed late",
-               "expect violated inspect progress", seconds=70)
+    has(judged(0, source, RESET, "usually app spins copies=1", seconds=70), "slowed down a loop that polls")
+    judged(0, source, RESET, "usually app runs copies=1", "at 60s crash app-1 for 1s", seconds=90)
+    judged(0, source, RESET, "usually app runs copies=2", "at 3s crash app-2", copies=2, seconds=70)
+    late = "threading.Timer(65, zksim.observation('late')).start()\n"
+    judged(0, late + source, RESET, "usually app runs copies=1", "expect observed late",
+           "expect violated inspect progress", seconds=70)
 
 
 def test_callbacks_that_trigger_one_another():
-    needs(IS_SLOWEST)
     source = TROUBLE + """from functools import partial; from itertools import cycle, repeat, starmap
 time.sleep(4); rounds = []; watch = partial(next, map(next, cycle(rounds)))
 rounds.append(zip(starmap(zk.exists_async, repeat(('/', watch))), starmap(zk.set_async, repeat(('/', b'')))))
@@ -75,17 +70,15 @@ if hurt: watch()"""
 def test_what_was_not_judged_is_said():
     source = TROUBLE + "while not hurt: print('works'); time.sleep(6)"
     cases = [("had not settled", IDLE, 5), ("recurs too rarely", IDLE, 25), ("another number of copies", "", 40)]
-    for reason, end, seconds in cases[:None if IS_SLOWEST else 1]:
+    for reason, end, seconds in cases:
         write(source + end, "inspect", RESET, seconds=seconds)
         has(call(0, "run", "app.scn", "--strict"), "note: work may have stopped unnoticed", reason)
-    if IS_SLOWEST:
-        has(call(0, "sweep", "app.scn", "--seeds=1..2", "-j1", "--strict"), "note: app.scn, in 2 runs: work may")
-        write("zk.retry(zk.sync, '/')\n" + source)
-        has(call(0, "try", "app.py", "--seeds=1..1", "--copies=1", "--faults=expire"), "runs, work may have stopped")
+    has(call(0, "sweep", "app.scn", "--seeds=1..2", "-j1", "--strict"), "note: app.scn, in 2 runs: work may")
+    write("zk.retry(zk.sync, '/')\n" + source)
+    has(call(0, "try", "app.py", "--seeds=1..1", "--copies=1", "--faults=expire"), "runs, work may have stopped")
 
 
 def test_an_excuse_covers_only_its_own_work():
-    needs(IS_SLOWEST)
     beat = TROUBLE + "def beat():\n    while not hurt: zk.set('/', b''); time.sleep(2)\n" \
         "worker = threading.Thread(target=beat); worker.start()\n"
     has(judged(1, beat + "while True: time.sleep(25)", "at 15s reset app-1 | servers",
@@ -98,14 +91,12 @@ def test_an_excuse_covers_only_its_own_work():
 
 
 def test_a_future_that_fails():
-    needs(IS_SLOWEST)
     source = TROUBLE + "def work():\n    while True: print(1 / (not hurt)); time.sleep(2)\n" \
         "from concurrent.futures import ThreadPoolExecutor; ThreadPoolExecutor().submit(work)"
     has(judged(1, source + IDLE, RESET), "loses a thread or a task to ZeroDivisionError (app.py:4")
 
 
 def test_try_removes_its_earlier_points():
-    needs(IS_SLOWEST)
     order = ("try", "app.py", "--seeds=1..1", "--copies=1", "--faults=lose-answer")
     write("zk.set('/', b'')")
     call(1, *order)
@@ -118,8 +109,7 @@ def test_try_removes_its_earlier_points():
 def test_backing_off():
     source = POLLER + "while True:\n    try: poll()\n    except Exception: time.sleep({})"
     judged(0, source.format(60), LOSE)
-    if IS_SLOWEST:
-        judged(1, source.format(6000), LOSE)
+    judged(1, source.format(6000), LOSE)
 
 
 def test_good_reasons_to_stop():
@@ -135,12 +125,11 @@ def test_good_reasons_to_stop():
         "a queue is shorter": TROUBLE + "time.sleep(5); jobs = ['/j%d' % i for i in range(4 if hurt else 40)]\n"
         "for job in jobs: zk.create(job)\nfor job in jobs: zk.delete(job); time.sleep(2)" + IDLE,
     }
-    for source in list(sources.values())[:None if IS_SLOWEST else 2]:
+    for source in sources.values():
         judged(0, source, RESET)
 
 
 def test_work_that_moves():
-    needs(IS_SLOWEST)
     source = TROUBLE + "while True:\n    time.sleep(2); left = zk.retry(zk.exists, '/left')\n" \
         "    if hurt and not left: zk.retry(zk.create, '/left')\n" \
         "    for _ in range(0 if hurt else 2 if left else 1): zk.set('/', b'')"
@@ -148,11 +137,10 @@ def test_work_that_moves():
 
 
 def test_random_work():
-    needs(IS_SLOWEST)
     for pause in ("random.expovariate(1)", "random.choice([0.2] * 9 + [9])"):
         write(f"while True:\n    time.sleep({pause}); print('tick')\n    if random.random() < 0.3: zk.retry(zk.sync, '/')",
               "inspect", RESET, copies=2, seconds=60)
-        call(0, "sweep", "app.scn", "--seeds=1..20", "-j1")
+        call(0, "sweep", "app.scn", f"--seeds=1..{volume(3, 20)}", "-j1")
 
 
 def test_written_lines():

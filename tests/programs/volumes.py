@@ -4,7 +4,7 @@ import os
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOWEST, check, needs, run_tests
+from harness import check, run_tests, volume
 from java import CASES, compile_java
 from programs import FOLDER, call, has, write
 
@@ -72,8 +72,7 @@ def test_python():
             zksim.observation("done")()
     """)
     lines = f"{VOLUMES} app.py", KILL, "expect observed done", "expect all guarantees"
-    if IS_SLOWEST:
-        run(0, *lines, "inspect")
+    run(0, *lines, "inspect")
     run(0, *lines, command=("sweep", "--seeds=1..2", "-j1"))
 
 
@@ -92,7 +91,6 @@ def test_an_append_costs_only_its_bytes():
 
 
 def test_refusals():
-    needs(IS_SLOWEST)
     for source, why in (("import fcntl; fcntl.flock(open('ha/first'), fcntl.LOCK_SH)", "app.py:2: a file lock"),
                         ("import mmap; file = open('ha/first', 'r+'); mmap.mmap(file.fileno(), 0)", "mapping"),
                         ("open('ha/big', 'wb').write(bytes(33 << 20))", "32 MiB"),
@@ -102,9 +100,9 @@ def test_refusals():
 
 
 def test_try():
-    needs(IS_SLOWEST)
     write("open('/zksim/own/state', 'a').write(open('ha/first').read()); zk.exists('/')")
-    call(1, "try", "--seeds=1..1", "-j1", *VOLUMES.split(), "app.py")
+    call(1, "try", "--seeds=1..1", "-j1", "--faults=lose-answer", f"--copies={volume(1, 3)}",
+         *VOLUMES.split(), "app.py")
     has(call(0, "run", "zksim-try/app-shrunk.scn"), "ConnectionLoss (app.py:2)")
 
 
@@ -113,9 +111,8 @@ def test_java():
     program = f"{VOLUMES} java -cp classes OnVolumes"
     run(0, program, KILL, command=("run", "--history=java.db"))
     has(call(0, "show", "java.db", "--rows=5000"), "all is done")
-    if IS_SLOWEST:
-        run(0, program, KILL, command=("sweep", "--seeds=1..4", "-j1"))
-        has(run(2, program + " lock"), "OnVolumes.java", "a file lock on a shared volume")
+    run(0, program, KILL, command=("sweep", f"--seeds=1..{volume(2, 4)}", "-j1"))
+    has(run(2, program + " lock"), "OnVolumes.java", "a file lock on a shared volume")
 
 
 run_tests(globals())

@@ -42,21 +42,19 @@ expect 0 'answers-early' "$zksim" list flaws short.scn
 expect 0 'runs without sanitizers' "$zksim" run short.scn --sanitize
 conclude_unless_slow commands
 
-if is_slowest; then
-    expect 1 'different failure' "$zksim" sweep short.scn --flaw answers-early --seeds 1..4 -j 2 --out kept --junit kept.xml
-    kept=$(realpath kept/short-*-rules)
-    expect 0 'value=' cat "$kept/report.html"
-    expect 1 'linearizable register is violated' "$zksim" check "$kept/history.db"
-    expect 0 'linearizable register is violated' env -C / "$zksim" run "$kept/shrunk.scn"
-    rm -r kept
-    scenario lossy kept.py datagrams 'chaos 1s..5s' 'quiet from 5s' 'run for 8s'
-    expect 0 "$("$zksim" sweep lossy.scn --seeds 1..4 -j 1 2>&1 | grep ^digest || echo no digest)" \
-        "$zksim" sweep lossy.scn --seeds 1..4 -j 2
-    for fault in 'wipe-disk server' 'restore-disk server'; do
-        scenario lost kept.py 'at 0.1s backup-disk server' "every 1s $fault" 'run for 9s'
-        expect 1 'linearizable register is violated' "$zksim" run lost.scn
-    done
-fi
+expect 1 'different failure' "$zksim" sweep short.scn --flaw answers-early --seeds 1..4 -j 2 --out kept --junit kept.xml
+kept=$(realpath kept/short-*-rules)
+expect 0 'value=' cat "$kept/report.html"
+expect 1 'linearizable register is violated' "$zksim" check "$kept/history.db"
+expect 0 'linearizable register is violated' env -C / "$zksim" run "$kept/shrunk.scn"
+rm -r kept
+scenario lossy kept.py datagrams 'chaos 1s..5s' 'quiet from 5s' 'run for 8s'
+expect 0 "$("$zksim" sweep lossy.scn --seeds 1..4 -j 1 2>&1 | grep ^digest || echo no digest)" \
+    "$zksim" sweep lossy.scn --seeds 1..4 -j 2
+for fault in 'wipe-disk server' 'restore-disk server'; do
+    scenario lost kept.py 'at 0.1s backup-disk server' "every 1s $fault" 'run for 9s'
+    expect 1 'linearizable register is violated' "$zksim" run lost.scn
+done
 
 # ---- compare and guard run the other version of a file, and a command in the other version of its folder ----
 scenario command "exec env 'PYTHONPATH=$top/sim/live/python' PYTHONHASHSEED=0 python3 -B '$top/sim/plugin/python/zksim_host' kept.py" \
@@ -64,7 +62,7 @@ scenario command "exec env 'PYTHONPATH=$top/sim/live/python' PYTHONHASHSEED=0 py
 mkdir old && cp kept.py old
 git init -q && git add . && git -c user.name=test -c user.email=test@example.org commit -qm 'first version'
 sed -i 's/if HASTY:/if not HASTY:/' kept.py
-for file in command.scn $(is_slowest && echo short.scn); do
+for file in command.scn short.scn; do
     expect 1 'and the base fails none' "$zksim" compare "$file" --base-protocol old --seeds 1..1 -j 1
     expect 1 'The base does not fail in this way' "$zksim" guard "$file" --revision HEAD --only scenarios --no-shrink -j 1
 done

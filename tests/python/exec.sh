@@ -132,8 +132,6 @@ done
 if is_slow; then
     trick_is 'while :; do :; done'
     expect 1 'does not return' "$zksim" run "$scenario"
-fi
-if is_slowest; then
     trick_is 'yes {\"print\":\"more\"}'
     expect 1 'does not return' "$zksim" run "$scenario"
     trick_is 'cat /dev/zero'

@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
-from harness import IS_SLOW, IS_SLOWEST, SCRATCH, TOP, ZKSIM, check, needs, run_tests
+from harness import IS_SLOW, SCRATCH, TOP, ZKSIM, check, needs, run_tests, volume
 
 FOLDER = Path(SCRATCH.name)
 # Each peer greets the others, who note that in a set.
@@ -107,7 +107,7 @@ def states(*options):
 
 def test_equal_states_are_merged():
     check(states() == STATES, "not every state is there once")
-    if IS_SLOWEST:
+    if IS_SLOW:
         check(states("--flaw", "keeps-order") > STATES, "states that differ are merged")
 
 
@@ -123,7 +123,6 @@ def test_small_draws_are_tried_and_replayed():
     check((FOLDER / "won.schedule").read_text().count("draws 11") == 2, "the schedule lacks the draws")
     if IS_SLOW:
         says("two peers have won", "replay", "won.schedule", status=1)
-    if IS_SLOWEST:
         shown = zksim("debug", "won.schedule", typed="print has_won\ngoto 0s\nnext 3\nprint has_won\n")
         check(shown.count("has_won = true") == 1 and "has_won = false" in shown, shown)  # the other winner has ended
 
@@ -132,21 +131,20 @@ def test_refusals_are_one_line():
     for name, can, text in (("cannot", "", "the program of peer-1 cannot save its state"), ("lies", "'\"save\"'", "the state of peer-1 cannot be saved")):
         (FOLDER / f"{name}.scn").write_text(f"protocol exec sh plain.sh {can}\nnodes 2 peer\n" + PLAN)
         says(text, "explore", f"{name}.scn", status=2)
-    for options in ((), ("-j", "2"), ("--defaults", "on"))[:3 if IS_SLOWEST else 1]:
+    for options in ((), ("-j", "2"), ("--defaults", "on"))[:3 if IS_SLOW else 1]:
         said = says("Peer.rest holds a generator", "explore", "peers.scn", "--flaw", "holds-generator", *options, status=2)
         check(said.count("\n") == 1, said)
 
 
 def test_invariant_in_runs():
-    if IS_SLOW:
-        check(re.search(r"^invariant +holds +\d\d", zksim("run", "peers.scn", "--flaw", "holds-generator"), re.M), "the invariant was not asked")
-    if IS_SLOWEST:
-        says("an invariant only reads variables", "run", "peers.scn", "--flaw", "talks", status=1)
-        says("violated invariant", "sweep", "peers.scn", "--flaw", "unlucky", "--seeds", "1..1000", "--until-violated", "-j", "1", status=1)
+    needs(IS_SLOW)
+    check(re.search(r"^invariant +holds +\d\d", zksim("run", "peers.scn", "--flaw", "holds-generator"), re.M), "the invariant was not asked")
+    says("an invariant only reads variables", "run", "peers.scn", "--flaw", "talks", status=1)
+    says("violated invariant", "sweep", "peers.scn", "--flaw", "unlucky", "--seeds", "1..1000", "--until-violated", "-j", "1", status=1)
 
 
 def test_checkpoint():
-    needs(IS_SLOWEST)
+    needs(IS_SLOW)
     says("To continue", "explore", "peers.scn", "--flaw", "keeps-all-kinds", "--states", "20", "--checkpoint", "saved", status=1)
     (FOLDER / "peers.py").write_text(PEERS + "# another program\n")
     says("belongs to another exploration", "explore", "peers.scn", "--flaw", "keeps-all-kinds", "--resume", "saved", status=2)
@@ -178,7 +176,7 @@ def digest(*options):
 
 def test_raft_repeats():
     says("as expected", "run", "short.scn")  # which runs it again to compare
-    check(not IS_SLOWEST or digest("-j", "1") == digest("-j", "1") == digest("-j", "2"), "another digest")
+    check(not IS_SLOW or digest("-j", "1") == digest("-j", "1") == digest("-j", "2"), "another digest")
 
 
 def test_debug_steps_back():
@@ -189,17 +187,18 @@ def test_debug_steps_back():
 
 
 def test_raft_is_explored():
-    for name in ("raft-reads-alone", "raft-votes-twice", "raft-truncates", "raft-figure-8")[:4 if IS_SLOWEST else IS_SLOW]:
+    needs(IS_SLOW)
+    for name in ("raft-reads-alone", "raft-votes-twice", "raft-truncates", "raft-figure-8"):
         says("A replay confirms it", "explore", f"raft/explore/{name}.scn")
-    if IS_SLOWEST:
-        check(json.loads(zksim("explore", "raft/explore/raft.scn", "--format", "json"))["complete"], "the correct Raft is not explored to the end")
+    check(json.loads(zksim("explore", "raft/explore/raft.scn", "--format", "json"))["complete"], "the correct Raft is not explored to the end")
 
 
 def test_raft_under_chaos():
-    needs(IS_SLOWEST)
+    needs(IS_SLOW)
     for mistake in ("reads-alone", "truncates-always", "forgets-vote", "counts-earlier-terms"):
         says("rules: broken-rule", "sweep", "raft/raft.scn", "--flaw", mistake, "--seeds", "1..2000", "--until-violated", "-j", "1", status=1)
-    says("1000 runs, 0 not as expected", "sweep", "raft/raft.scn", "--seeds", "1..1000", "--strict")
+    seeds = volume(3, 1000)
+    says(f"{seeds} runs, 0 not as expected", "sweep", "raft/raft.scn", "--seeds", f"1..{seeds}", "--strict")
 
 
 def test_shrink_and_why():
@@ -209,9 +208,8 @@ def test_shrink_and_why():
     (FOLDER / "late.scn").write_text("protocol late.py\nnodes 2 peer\nat 1s pause peer-1 for 1s\nat 3s crash peer-2 for 1s\nrun for 9s\n")
     small = zksim("shrink", "late.scn", "--seed", "1")
     check("pause" not in small and "crash" in small, small)
-    if IS_SLOWEST:
-        check(small == zksim("shrink", "late.scn", "--seed", "1", "-j", "2"), "another result with two workers")
-        says("100%", "why", "late.scn", "--seed", "1", "--steps", "2", "--samples", "1")
+    check(small == zksim("shrink", "late.scn", "--seed", "1", "-j", "2"), "another result with two workers")
+    says("100%", "why", "late.scn", "--seed", "1", "--steps", "2", "--samples", "1")
 
 
 run_tests(globals())

@@ -25,11 +25,11 @@ cp "$scratch/out" worn.txt
 expect_status 1 grep FAILED worn.txt
 expect_status 0 test -z "$(ls kept)"
 # This failure comes after the events that every first run repeats.
-for command in $(is_slow && echo shrink) $(is_slowest && echo run why); do
+for command in $(is_slow && echo shrink run why); do
     rm -f failed
     expect 2 'the first run violated no-crash: node-crash (bad luck)' "$zksim" "$command" "$(way fails-once 215s)" --seed 1
 done
-if is_slowest; then
+if is_slow; then
     expect 2 "$differs 0.149089 s" "$zksim" run "$(way arms-by-its-runs)"
     expect 2 '"complete": false' "$zksim" sweep sends-its-pid.scn --seeds 1..9 -j 2 --format json
     expect 2 'not deterministic' "$zksim" compare sends-its-pid.scn --same --seeds 1..2 -j 1
@@ -70,8 +70,6 @@ if is_slow; then
     expect 1 'ends without an answer (status 0)' "$zksim" run "$(way half-a-line)"
     expect 1 'no JSON object (print to the standard error instead): hello \x1b[2J' "$zksim" run "$(way nonsense)"
     expect 1 'goes on writing after its last line' "$zksim" run "$(way two-dones)"
-fi
-if is_slowest; then
     expect 1 'more than 64 MiB in one step' "$zksim" run "$(way endless-stderr)"
     expect 1 'and flush its output' "$zksim" run "$(way forgets-to-flush)"
     expect 1 'ends without an answer (Terminated)' "$zksim" run "$(way closes)"

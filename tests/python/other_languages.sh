@@ -28,7 +28,7 @@ expect 2 'there is no such program in the PATH' env PATH=/nowhere "$zksim" run $
 if is_slow && command -v javac > /dev/null; then
     expect_status 0 javac -J-XX:TieredStopAtLevel=1 -d "$scratch" $example/Register.java
     sed 's/java Register.java/java -XX:TieredStopAtLevel=1 Register/' $example/register.scn > "$scratch/register.scn"
-    seeds=1..$(is_slowest && echo 100 || echo 2)
+    seeds=1..$(volume 2 100)
     expect 0 ' 0 not as expected' "$zksim" sweep "$scratch/register.scn" --seeds "$seeds" -j 1
     expect 1 'linearizable register is violated' "$zksim" run "$scratch/register.scn" --seed 2 --flaw skips-write-back \
         --history "$scratch/h.db" --record messages

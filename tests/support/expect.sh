@@ -88,9 +88,14 @@ with_status() {
     [[ "|$expected_statuses|" = *"|$got_status|"* ]] || failed "$*: status $got_status instead of $expected_statuses"
 }
 
-# ZKSIM_SLOW=1 asks for the long parts of a test, too, and ZKSIM_SLOW=2 also for those for which CI has no time.
-is_slow() { [ "${ZKSIM_SLOW:-}" = 1 ] || is_slowest; }
-is_slowest() { [ "${ZKSIM_SLOW:-}" = 2 ]; }
+# ZKSIM_SLOW=1 asks for the long parts of a test, too.
+is_slow() { [[ ${ZKSIM_SLOW:-} = [12] ]]; }
+# volume IN_CI WEEKLY: prints how many seeds or draws, or what size.  Only that grows with ZKSIM_SLOW=2, so that CI has
+# every case.
+volume() {
+    ((0 < $1 && $1 < $2)) || failed "a volume is above 0 in CI and larger weekly, not $1 and $2"
+    if [ "${ZKSIM_SLOW:-}" = 2 ]; then echo "$2"; else echo "$1"; fi
+}
 # by_tier QUICK SLOW: prints the one that applies.
 by_tier() { if is_slow; then echo "$2"; else echo "$1"; fi; }
 

@@ -17,12 +17,20 @@ from pathlib import Path
 ZKSIM = os.path.abspath(sys.argv[1] if len(sys.argv) > 1 else "build/zksim")
 TOP = str(Path(__file__).resolve().parents[2])
 SCRATCH = tempfile.TemporaryDirectory()
-IS_SLOWEST = os.environ.get("ZKSIM_SLOW") == "2"
-IS_SLOW = os.environ.get("ZKSIM_SLOW") == "1" or IS_SLOWEST
+IS_SLOW = os.environ.get("ZKSIM_SLOW") in ("1", "2")
 SEEDS_TRIED = 60
+
+
+def volume(in_ci, weekly):
+    """How many seeds or draws, or what size.  Only that grows with ZKSIM_SLOW=2, so that CI has every case."""
+    if not 0 < in_ci < weekly:
+        raise ValueError(f"a volume is above 0 in CI and larger weekly, not {in_ci} and {weekly}")
+    return weekly if os.environ.get("ZKSIM_SLOW") == "2" else in_ci
+
+
 # These only end a test that hangs, so they are far off even for a busy machine.
 PATIENCE = 120  # seconds, for an answer that has to come
-TEST_SECONDS = 7200 if IS_SLOWEST else 900  # for a test, whatever it waits for
+TEST_SECONDS = volume(900, 7200)  # for a test, whatever it waits for
 
 
 def check(condition, what):

@@ -1,10 +1,11 @@
 """Makes copies of Debian's jar of Apache's server, and puts bugs into them."""
+import functools
 import re
 import zipfile
 from pathlib import Path
 
 from harness import TOP
-from java import jars, jdk
+from java import compile_java, jars, jdk
 from programs import FOLDER
 
 JAR = Path("/usr/share/java/zookeeper.jar")
@@ -28,6 +29,13 @@ def source_tree(name):
     return target / "classes/org/apache/zookeeper/server"
 
 
+@functools.cache
+def editor():
+    """Compiles Edit.java, which takes much longer than an edit, and returns its class path."""
+    compile_java(jars("asm", "asm-tree"), Path(TOP, "tests/java/Edit.java"), into="editor")
+    return "editor:" + jars("asm", "asm-tree")
+
+
 def edited(name, *edits):
     """Makes a source tree, and returns the option that runs it.  Classes are below org.apache.zookeeper.server.
 
@@ -36,6 +44,5 @@ def edited(name, *edits):
     DataTree.createNode looks-up getNode    its first contains() becomes getNode(its first argument) != null
     ../version/Info.MINOR = 9               the constant gets that value
     """
-    jdk("java", "-XX:TieredStopAtLevel=1", "-cp", jars("asm", "asm-tree"), Path(TOP, "tests/java/Edit.java"),
-        source_tree(name), *edits)
+    jdk("java", "-XX:TieredStopAtLevel=1", "-cp", editor(), "Edit", source_tree(name), *edits)
     return f"--apache={name}"

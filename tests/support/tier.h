@@ -12,7 +12,7 @@ static inline bool tier_is_slow(void)
     return slow != NULL && (strcmp(slow, "1") == 0 || strcmp(slow, "2") == 0);
 }
 
-/* This tier has the parts for which CI has no time. */
+/* Only for more seeds, more draws or larger sizes.  CI has every case. */
 static inline bool tier_is_slowest(void)
 {
     const char *slow = getenv("ZKSIM_SLOW");

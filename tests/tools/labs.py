@@ -197,6 +197,7 @@ def main():
     parser.add_argument("labs", nargs="*", metavar="LAB", help="a number or a folder (default: all)")
     parser.add_argument("--language", choices=["c", "python"], default="c", help="without LAB, the labs that have it")
     parser.add_argument("--only", type=lambda text: text.split(","), help="names of submissions, or lines of mutants, with commas between them")
+    parser.add_argument("--first-labs", type=int, help="only so many of the labs (default: all)")
     parser.add_argument("--ranges", type=int, default=1, help="so many ranges of seeds")
     parser.add_argument("--first-range", type=int, default=0, help="0 is the range that students try")
     parser.add_argument("--count", type=int, help="a sample of so many submissions or mutants of each lab (default: all)")
@@ -210,7 +211,7 @@ def main():
     if lacking := [lab.name for lab in labs if not part_of(lab, options).is_dir()]:
         parser.error(f"{lacking[0]} has no folder python/")
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        return not all([measures[options.measure](options, lab, pool) for lab in labs])
+        return not all([measures[options.measure](options, lab, pool) for lab in labs[:options.first_labs]])
 
 
 if __name__ == "__main__":

@@ -63,7 +63,7 @@ static guint stride(void)
     return tier_is_slow() ? 1 : 5;
 }
 
-/* Scenarios with a crowd of clients take seconds each. */
+/* Scenarios with a crowd of clients take seconds each, and cli/library.sh runs them with another seed. */
 static bool is_long(const char *path)
 {
     struct scenario *scenario = load(path, 42);
