@@ -238,6 +238,8 @@ def main():
             "readme": lambda: commands(typed.of_readme(), installations(), folder()),
             "demo": lambda: commands(typed.of_demo(), installations(), folder()),
         }
+        if {"sweeps", "readme", "demo"} & set(options.parts):
+            installations()  # It may refuse a build, which should not take minutes to learn.
         for name in options.parts:
             compare(parts[name](), options.builds, options.rounds or ROUNDS[name])
 

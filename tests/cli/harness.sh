@@ -70,6 +70,11 @@ expect 0 '0 failed, 1 skipped' python_test 'needs(False); check(False, "it went 
 expect 1 'only needs() may end a test early' python_test 'if True: return\n    pass'
 expect 1 'only needs() may end a test early' python_test 'if False: pass'
 
+# ---- no case can be left to the weekly tier by a volume of 0 ----
+expect 1 'a volume is above 0 in CI' python_test 'volume(0, 5)'
+fails 'a volume is above 0 in CI' 'volume 0 5'
+passes 'ZKSIM_SLOW=1 expect 0 2 volume 2 5; ZKSIM_SLOW=2 expect 0 5 volume 2 5'
+
 # ---- the runner and the manifest ----
 try() { TREE=$1 tests/support/try.sh "$scratch/logs/short" "${@:2}"; }
 expect 0 'first time' try 1 cli/one.sh echo first time

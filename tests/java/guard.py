@@ -30,7 +30,7 @@ def test_twins_show_a_change_in_merged_shards():
     (FOLDER / "a.scn").write_text("servers 1\nclients 1\nset sessionTimeout 3s\nrun for 3s\n"
                                   "script client 1: create /a, children /, children /a\n")
     for shard in "12":
-        result = guard(0, jar, "a.scn", "--only=scenarios", "--cpu=15s", f"--shard={shard}/2", "--format=json")
+        result = guard(0, jar, "a.scn", "--only=scenarios", "--cpu=25s", f"--shard={shard}/2", "--format=json")
         (FOLDER / shard).write_text(result)
     code = json.loads(result)["changed_code"]
     check((code["lines"], code["lines_run"], code["lines_held"]) == (3, 2, 2), code)

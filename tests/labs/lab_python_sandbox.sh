@@ -149,8 +149,6 @@ if is_slow; then # without the kernel's guards, every attempt works
     submit cheats/bob 'HIDES_FILES = True'
     expect 1 'write outside, write beside, change itself, make a folder, change a time, socket, fork, thread, sleep, signal, /secret, /lab/python/solution/graded.py' \
         "$zksim" lab check "$scratch/cheats/bob" --lab "$lab" --format json
-fi
-if is_slow; then
     make_lab endless:10 later:0
     expect 0 'ann' grade honest
     expect 0 'it is probably in an endless loop (graded.py:' told ann

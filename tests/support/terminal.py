@@ -2,11 +2,13 @@
 import os
 import pty
 import subprocess
+import termios
 
 
 def run_on_terminal(command, folder, **variables):
     """Returns its status, and what it has shown on both streams."""
     ours, theirs = pty.openpty()
+    termios.tcsetwinsize(theirs, (40, 100))
     environment = {**os.environ, "TERM": "xterm", "NO_COLOR": "", **variables}
     shown = b""
     with subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=theirs, stderr=theirs,
