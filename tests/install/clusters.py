@@ -89,9 +89,9 @@ def shell(script, folder):
 
 
 def run_and_compare(name, script, folder, seeds, status):
-    """The script ends with `zksim merge`."""
+    """The script ends with `zksim merge`, which gives no diagnosis."""
     merged = shell(script.rstrip() + " --format json > merged", folder)
-    whole = shell(f"zksim sweep chaos --seeds {seeds} -j2 --format json", folder)
+    whole = shell(f"ZKSIM_DIAGNOSIS=none zksim sweep chaos --seeds {seeds} -j2 --format json", folder)
     if merged.returncode != status or whole.returncode != status or (folder / "merged").read_text() != whole.stdout:
         raise SystemExit(f"{script}{merged.stderr[-3000:]}\nclusters: {name}: not what the whole sweep gives (status {merged.returncode})")
     print(f"clusters: {name}: the same as the whole sweep")
