@@ -81,7 +81,7 @@ static void recover(struct marked_server *server, const struct observation_row *
     server->accepted = row->recovered.accepted_epoch;
     server->logged = server->applied = server->applied_before = zxid;
     server->voted = server->diff_end = server->led = server->offered = 0;
-    server->is_joining = server->is_elected = server->has_refused = false;
+    server->is_joining = server->is_elected = server->has_refused = server->has_unsaved_trunc = false;
     server->saved = server->has_started ? server->saved : zxid;
     server->has_started = true;
 }
@@ -196,7 +196,7 @@ static void follow_data(struct marking *at, struct marked_server *server, const 
         server->bad_snapshot = NULL;
         server->unsynced.snapshot = row->snapshot_taken.is_unforced != 0 ? row : NULL;
         server->logged = row->snapshot_taken.is_unforced != 0 ? server->logged : row->snapshot_taken.zxid;
-        server->is_rewriting = false;
+        server->is_rewriting = server->has_unsaved_trunc = false;
         break;
     case OBSERVE_RENAME_LOST:
         if (row->rename_lost.kind == FILE_ACCEPTED_EPOCH || row->rename_lost.kind == FILE_CURRENT_EPOCH) {
@@ -285,8 +285,10 @@ static void follow_unfinished_logs(struct marked_server *server, const struct ob
         if (row->sync_received.method == PACKET_DIFF && row->sync_received.own_zxid > server->logged) {
             server->short_log = row;
             server->short_log_end = server->logged;
+            server->is_short_by_trunc = server->has_unsaved_trunc;
         }
         server->truncating = row->sync_received.method == PACKET_TRUNC ? row : NULL;
+        server->has_unsaved_trunc |= server->truncating != NULL;
         break;
     case OBSERVE_TRUNCATED:
     case OBSERVE_RECOVERED:

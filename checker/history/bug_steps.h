@@ -21,6 +21,7 @@ struct marked_server {
     int64_t entered;                    /* the epoch that it has entered since, or 0 */
     bool had_history;                   /* its log was synced up to the end of `sync` at some time */
     bool is_joining;                    /* it does not follow that leader yet */
+    bool has_unsaved_trunc;             /* this process got a TRUNC, and has not saved or loaded its tree since */
     bool has_acked;                     /* that leader's NEWLEADER */
     bool has_logged_outside;            /* of a role, since it last followed */
     bool is_elected;                    /* it has won its last election */
@@ -76,6 +77,7 @@ struct marked_server {
     const struct observation_row *truncating;   /* a TRUNC that it has not finished */
     const struct observation_row *short_log;    /* the last DIFF that began after the end of its log */
     zxid_t short_log_end;
+    bool is_short_by_trunc; /* `has_unsaved_trunc` at that DIFF */
     bool has_damaged_snapshot, has_failed_fsync, had_full_disk, has_lost_power;
     bool has_died_behind;                   /* with a transaction still to log, for which it may have begun a file */
     bool has_crashed;                       /* the page cache has outlived its last process */

@@ -85,7 +85,9 @@
     X(BUG_STOPPED_MASTER, "stopped-master", FLAW_COUNT,                                                                \
       "a follower whose role has ended still synchronises an observer, and drops its requests")                        \
     X(BUG_PARTIAL_TRUNC, "partial-trunc", FLAW_COUNT,                                                                  \
-      "a learner cuts a log before it deletes the later ones, so a crash leaves a gap")
+      "a learner cuts a log before it deletes the later ones, so a crash leaves a gap")                                \
+    X(BUG_ZK_5094, "zk-5094", FLAW_ZK_5094,                                                                            \
+      "a learner keeps what it applied after an unfinished TRUNC, and never logs it")
 
 #define MEMBER(member, ...) member,
 enum known_bug { KNOWN_BUGS(MEMBER) KNOWN_BUG_COUNT };

@@ -68,6 +68,7 @@ static const struct bug_scenario scenarios[KNOWN_BUG_COUNT] = {
                               "Leader.revalidateSession SessionTrackerImpl.checkSession", 2},
     [BUG_STOPPED_MASTER] = {"apache/holds/stopped-master", "ObserverMaster.stop", 2},
     [BUG_PARTIAL_TRUNC] = {"apache/partial-trunc", "FileTxnLog.truncate", 2},
+    [BUG_ZK_5094] = {"apache/holds/interrupted-trunc", "Learner.syncWithLeader Learner.shutdown", 2},
 };
 
 const struct bug_scenario *bug_scenario_of(enum known_bug bug)

@@ -157,6 +157,21 @@ static void late_apply_may_precede_the_first_proposal_of_an_epoch(void)
     CHECK(result.named > 0 && result.unnamed == 0);
 }
 
+static guint unnamed_after_a_wrong_tree(const char *step)
+{
+    g_autofree char *more = g_strdup_printf("a wrong tree\nclient 1 create /c zxid=1.4 ok as=v\n"
+                                            "server 1 proposed 1.4 as=v\nserver 1 delivered 1.4 as=v tree=0x8\n%s\n"
+                                            "server 3 delivered 1.4 as=v tree=0x7\n",
+                                            step);
+    return result_of(BUG_LATE_APPLY, 0, more).unnamed;
+}
+
+static void late_apply_needs_no_synced_log(void)
+{
+    CHECK_INT(unnamed_after_a_wrong_tree("server 3 stepped-down 1 leader-lost"), 0);
+    CHECK(unnamed_after_a_wrong_tree("") > 0);
+}
+
 static guint unnamed_after_skipping(const char *write, const char *appliers)
 {
     g_autofree char *more = g_strdup_printf("it skips an answer\nclient 1 create /b zxid=1.3 ok delivered=1,2,3\n"
@@ -229,6 +244,7 @@ static const struct test_case cases[] = {
     {"many excused violations hide no later one", many_excused_violations_hide_no_later_one},
     {"late-apply reaches into the next epoch", late_apply_reaches_into_the_next_epoch},
     {"late-apply may precede the first proposal of an epoch", late_apply_may_precede_the_first_proposal_of_an_epoch},
+    {"late-apply needs no synced log", late_apply_needs_no_synced_log},
     {"a write to a lost znode gets no answer", a_write_to_a_lost_znode_gets_no_answer},
     {"a lost rename explains a lost configuration", a_lost_rename_explains_a_lost_configuration},
     {"a purge is blamed only for its own gap", a_purge_is_blamed_only_for_its_own_gap},
