@@ -2,10 +2,12 @@
 
 #include "protocol/observed_server.h"
 #include "sim/plugin/plugin.h"
+#include "sim/record/node_ranges.h"
 #include "sim/text/plural.h"
 #include "sim/world/fault.h"
 
 #define LINES_MAX 12U
+#define FLIGHT_MAX_NS INT64_C(1000000000) /* if a message takes longer, a fault is the likely reason */
 
 bool *mishaps_find_overtaken(const struct record *record)
 {
@@ -36,21 +38,41 @@ bool mishaps_are_possible(const struct record *record)
     return false;
 }
 
-static uint64_t first_seq_of_connection(const struct record *record, const struct message_row *message)
+/* Returns the seq of the last message that arrived on the same way, or else of the first one that was sent there. */
+static uint64_t last_known_open(const struct record *record, const struct message_row *message, bool *has_arrived)
 {
-    for (guint i = 0; i < record->messages->len; i++) {
+    uint64_t seq = message->seq;
+    *has_arrived = false;
+    for (guint i = record->messages->len; i-- > 0 && !*has_arrived;) {
         const struct message_row *row = &g_array_index(record->messages, struct message_row, i);
-        if (row->connection == message->connection) {
-            return row->seq;
+        if (row->connection == message->connection && row->seq < seq) {
+            seq = row->seq;
+            *has_arrived = row->from == message->from && row->delivered_seq != 0;
         }
     }
-    return message->seq;
+    return seq;
+}
+
+static bool concerns(const struct record *record, const struct fault_row *fault, int32_t node)
+{
+    return fault->node < 0 || fault->node == node || node_ranges_have(record, fault->a, node) ||
+           node_ranges_have(record, fault->b, node);
+}
+
+static bool has_fault_since(const struct record *record, const struct message_row *message, uint64_t seq)
+{
+    for (guint i = record->faults->len; i-- > 0;) {
+        const struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
+        if (row->seq > seq && (concerns(record, row, message->from) || concerns(record, row, message->to))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* A record has no row for the end of a connection, so this goes by what its two nodes did. */
-static bool may_have_closed(const struct record *record, const struct message_row *message)
+static bool may_have_closed(const struct record *record, const struct message_row *message, uint64_t opened)
 {
-    uint64_t opened = first_seq_of_connection(record, message);
     for (guint i = 0; i < record->sessions->len; i++) {
         const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
         if (row->seq > opened && (row->client == message->from || row->client == message->to) &&
@@ -71,8 +93,13 @@ static bool may_have_closed(const struct record *record, const struct message_ro
 bool mishaps_is_undelivered(const struct record *record, const struct message_row *message)
 {
     /* Elections close connections unobserved, and in a search a datagram that stays under way stands for a lost one. */
-    return message->delivered_seq == 0 && record->faults->len == 0 && message->channel != CHANNEL_ELECTION &&
-           message->channel != CHANNEL_PLUGIN && !may_have_closed(record, message);
+    if (message->delivered_seq != 0 || message->channel == CHANNEL_ELECTION || message->channel == CHANNEL_PLUGIN ||
+        (record->faults->len > 0 && message->sent_ns < record->run.simulated_ns - FLIGHT_MAX_NS)) {
+        return false;
+    }
+    bool has_arrived;
+    uint64_t opened = last_known_open(record, message, &has_arrived);
+    return !has_fault_since(record, message, has_arrived ? opened : 0) && !may_have_closed(record, message, opened);
 }
 
 static void add_line(const struct record *record, const struct diagram_row *row, GString *out)

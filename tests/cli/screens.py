@@ -93,6 +93,16 @@ def test_nothing_is_lost_without_a_fault():
     check("(lost)" not in text and "|x" not in text, text)
 
 
+def test_only_a_fault_that_hits_a_message_loses_it():
+    for fault, word in ("at 1s crash server 1 for 1s", "(not delivered)"), ("at 4500ms isolate client 1", "(lost)"), \
+            ("at 4500ms crash server 1", "(not delivered)"), ("at 5000010us crash server 3", "(lost)"):
+        (HERE / "end.scn").write_text(f"servers 3\nclients 1\n{fault}\nrun for 5000020us\n"
+                                      "script client 1 at 3: at 4s create /a, at 5s set /a 1\n")
+        screen("run end.scn --record messages --history end.db", 0, 45)
+        text = screen("show end.db --from 5s", 0, 45)
+        check(word in next(line for line in text.splitlines() if "setData" in line), text)
+
+
 def test_an_early_sync_is_shown():
     in_order(search_with_early_sync(), "sync /a: too early to cover the write", "getData /a", "The sync began before")
 
