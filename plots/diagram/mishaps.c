@@ -1,5 +1,6 @@
 #include "plots/diagram/mishaps.h"
 
+#include "checker/timeline/links.h"
 #include "protocol/observed_server.h"
 #include "sim/plugin/plugin.h"
 #include "sim/record/node_ranges.h"
@@ -53,17 +54,23 @@ static uint64_t last_known_open(const struct record *record, const struct messag
     return seq;
 }
 
-static bool concerns(const struct record *record, const struct fault_row *fault, int32_t node)
+static bool may_drop(const struct record *record, const struct fault_row *fault, const struct message_row *message)
 {
-    return fault->node < 0 || fault->node == node || node_ranges_have(record, fault->a, node) ||
-           node_ranges_have(record, fault->b, node);
+    if (fault->kind == FAULT_HEAL || fault->kind == FAULT_PAUSE || fault->kind == FAULT_RESUME) {
+        return false;
+    }
+    if (node_ranges_next(record, fault->b, 0) >= 0) {
+        return fault_is_between(record, fault, message->from, message->to);
+    }
+    return node_ranges_next(record, fault->a, 0) < 0 || node_ranges_have(record, fault->a, message->from) ||
+           node_ranges_have(record, fault->a, message->to);
 }
 
 static bool has_fault_since(const struct record *record, const struct message_row *message, uint64_t seq)
 {
     for (guint i = record->faults->len; i-- > 0;) {
         const struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
-        if (row->seq > seq && (concerns(record, row, message->from) || concerns(record, row, message->to))) {
+        if (row->seq > seq && may_drop(record, row, message)) {
             return true;
         }
     }

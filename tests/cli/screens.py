@@ -94,8 +94,10 @@ def test_nothing_is_lost_without_a_fault():
 
 
 def test_only_a_fault_that_hits_a_message_loses_it():
-    for fault, word in ("at 1s crash server 1 for 1s", "(not delivered)"), ("at 4500ms isolate client 1", "(lost)"), \
-            ("at 4500ms crash server 1", "(not delivered)"), ("at 5000010us crash server 3", "(lost)"):
+    hits = "at 4500ms isolate client 1", "at 4500ms partition server 3 | rest", "at 5000010us crash server 3"
+    for fault in (*hits, "at 1s crash server 1 for 1s", "at 4500ms crash server 1", "at 4500ms pause server 3",
+                  "at 4500ms partition server 1 | rest", "at 4500ms partition server 1 | server 3", "at 4500ms heal"):
+        word = "(lost)" if fault in hits else "(not delivered)"
         (HERE / "end.scn").write_text(f"servers 3\nclients 1\n{fault}\nrun for 5000020us\n"
                                       "script client 1 at 3: at 4s create /a, at 5s set /a 1\n")
         screen("run end.scn --record messages --history end.db", 0, 45)
