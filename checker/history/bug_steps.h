@@ -1,4 +1,4 @@
-/* bug_steps.h -- What bug_marks.c knows of the servers, from which bug_steps.c recognises each bug. */
+/* bug_steps.h -- What bug_marks.c knows of the servers, from which each bug is recognised. */
 #ifndef CHECKER_HISTORY_BUG_STEPS_H
 #define CHECKER_HISTORY_BUG_STEPS_H
 
