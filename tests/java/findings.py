@@ -104,4 +104,11 @@ def test_properties_of_test_servers():
     has((FOLDER / "zksim-try/tests.scn").read_text(encoding="utf-8"), "set      skipACL 1")
 
 
+def test_causes_without_a_report():
+    compile_java(LIBRARIES, CASES / "Recurring.java")
+    scenario({"app": "Recurring watchesOnce"}, "inspect", "usually app copies=1 watches=2",
+             "at 3s expire app-1", seconds=35)
+    has(call(1, "run", "app.scn", ZKSIM_DIAGNOSIS="quick"), "Cause: expire app-1")
+
+
 run_tests(globals())
