@@ -63,9 +63,8 @@ class Relay:
     def copy(self, source, target, may_wait):
         try:
             while data := source.recv(1 << 16):
-                if may_wait and not self.is_open.is_set():
-                    if b"given up" in data:
-                        self.holds.set()
+                if may_wait and b"given up" in data:  # waiting at an earlier ping would leave the write unread
+                    self.holds.set()
                     self.is_open.wait()
                 target.sendall(data)
             target.shutdown(socket.SHUT_RDWR)
