@@ -141,7 +141,7 @@ static bool accept_record(struct recovery *recovery, const struct txn *txn, uint
 {
     zxid_t zxid = txn->header.zxid;
     zxid_t before = recovery->log_zxid > recovery->snapshot_zxid ? recovery->log_zxid : recovery->snapshot_zxid;
-    if (zxid < recovery->log_zxid) {
+    if (zxid < recovery->log_zxid && !recovery->may_repeat) {
         refuse(recovery, RECOVERY_ZXID_BACKWARDS, offset);
         return false;
     }
@@ -152,7 +152,7 @@ static bool accept_record(struct recovery *recovery, const struct txn *txn, uint
     recovery->has_gap = recovery->has_gap || leaves_gap(recovery, before, zxid);
     recovery->earlier_torn = false;
     recovery->is_torn = false; /* not the last log's, and nothing is missing */
-    recovery->log_zxid = zxid;
+    recovery->log_zxid = zxid > recovery->log_zxid ? zxid : recovery->log_zxid;
     return true;
 }
 

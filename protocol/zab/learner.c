@@ -183,7 +183,9 @@ struct proposal *learner_take_pending(struct server *server, struct pending_queu
 /* What a leader sends first lies behind all that this server has. */
 static bool is_new(const struct server *server, zxid_t zxid)
 {
-    bool behind = zxid > server->log.last_appended && zxid > server->tree->last_processed;
+    /* Apache's learner does not notice what its old log thread has written since its vote, and logs that again. */
+    bool behind = (zxid > server->log.last_appended || server_flaw_is_real(server, FLAW_ZK_4712)) &&
+                  zxid > server->tree->last_processed;
     return behind || server_flaw(server, FLAW_SKIP_EPOCH_CHECK);
 }
 

@@ -158,6 +158,7 @@ static bool recover_from(struct server *server, struct disk_image image)
 {
     struct recovery recovery;
     recovery_begin(&recovery, server->arena, image);
+    recovery.may_repeat = server_flaw_is_real(server, FLAW_ZK_4712);
     recovery.txn_max = server_packet_octets_max(server);
     replica_configure(server, recovery.tree);
     if (recovery_run(&recovery) != RECOVERY_OK) {

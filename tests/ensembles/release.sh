@@ -116,6 +116,12 @@ expect 0 '2 elected' sqlite3 "$scratch/stall.db" "SELECT count(*) || ' elected' 
     WHERE observation = 'elected' AND time_ms BETWEEN 4000 AND 8000"
 expect 1 'needs zk-4712 (fixed in 3.9.3).' "$zksim" run tests/data/stalled-log-gap.scn --release 3.8.0
 
+# As in the jar, it stays with its leader if that sends the same writes again, and its next start replays them twice.
+expect 1 'reported a digest mismatch' \
+    "$zksim" run tests/data/logged-twice.scn --release 3.8.0 --seed 3 --history "$scratch/twice.db"
+expect 0 'only stepped-down recovered.' sqlite3 "$scratch/twice.db" "SELECT 'only ' || group_concat(observation, ' ')
+    || '.' FROM v_observations WHERE observation IN ('stepped-down', 'refused', 'recovered') AND time_ms > 2000"
+
 # With zk-4712 a snapshot may begin during an election, and the next leader's SNAP replaces its tree.
 # This seed reaches snapshot_stage_leave_tree() with such a snapshot, which must not end zksim.
 expect 0 'as expected' "$zksim" run tests/data/full-chaos.scn --seed 20 --set release=3.8.6
