@@ -295,10 +295,11 @@ check-arm64: setup
 check-libraries: setup
 	@tests/install/old_libraries.py '$(CC) -std=c11 $(WARNINGS) -I. -D_DEFAULT_SOURCE $(HOST_CFLAGS)' $(BUILD_PACKAGES)
 
+# Shrinking Flink's failure can exceed the time limit that a test has in CI.
 .PHONY: check-systems
 check-systems: setup-java
 	@$(SUBMAKE) all
-	@tests/java/systems.py build/zksim
+	@ZKSIM_SLOW=2 tests/java/systems.py build/zksim
 
 check-jdks: setup-languages
 	@$(SUBMAKE) all
