@@ -25,7 +25,8 @@ def has_continuations(home):
 
 def find_jdk():
     prefix = Path(TOP, "build/jdks/25")  # as in tests/install/jdks.sh
-    homes = [Path(os.environ.get("JAVA_HOME", prefix)), *sorted(Path("/usr/lib/jvm").glob("*")), prefix / "lib/jvm"]
+    fetched = prefix / "lib/jvm"
+    homes = [Path(os.environ.get("JAVA_HOME", fetched)), *sorted(Path("/usr/lib/jvm").glob("*")), fetched]
     if not any(map(has_continuations, homes)):
         needs(shutil.which("micromamba"), "a JDK from 21 on, or micromamba")
         subprocess.run(["micromamba", "create", "-q", "-y", "-p", prefix, "--override-channels", "-c", "conda-forge",
