@@ -141,7 +141,7 @@ static bool accept_record(struct recovery *recovery, const struct txn *txn, uint
 {
     zxid_t zxid = txn->header.zxid;
     zxid_t before = recovery->log_zxid > recovery->snapshot_zxid ? recovery->log_zxid : recovery->snapshot_zxid;
-    if (zxid < recovery->log_zxid && !recovery->may_repeat) {
+    if (zxid < recovery->log_zxid && !recovery->is_release) {
         refuse(recovery, RECOVERY_ZXID_BACKWARDS, offset);
         return false;
     }

@@ -40,8 +40,8 @@ struct recovery {
     struct disk_image image;
     int32_t
         txn_max; /* octets of a transaction, at most; JUTE_MAX_LENGTH unless it is set before the first one is asked for */
-    bool may_repeat;   /* set like txn_max; zxids may go backwards, as after FLAW_ZK_4712 in a release */
-    bool is_release;   /* set like txn_max; FLAW_ZK_4882 then passes over no more than Apache does */
+    /* Set like txn_max.  Zxids may then go backwards, and FLAW_ZK_4882 passes over no more than Apache does. */
+    bool is_release;
     struct tree *tree; /* complete when recovery_next_txn has returned false with RECOVERY_OK */
     bool has_snapshot;
     zxid_t snapshot_zxid;     /* of the snapshot used */

@@ -157,10 +157,7 @@ static void cut_log(struct server *server, const struct truncation *truncation, 
 static bool recover_from(struct server *server, struct disk_image image)
 {
     struct recovery recovery;
-    recovery_begin(&recovery, server->arena, image);
-    recovery.may_repeat = server_flaw_is_real(server, FLAW_ZK_4712);
-    recovery.txn_max = server_packet_octets_max(server);
-    replica_configure(server, recovery.tree);
+    replica_begin_recovery(server, &recovery, server->arena, image);
     if (recovery_run(&recovery) != RECOVERY_OK) {
         return false;
     }

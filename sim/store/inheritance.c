@@ -19,7 +19,7 @@
 struct legacy {
     struct arena *arena; /* NULL: the one before has it */
     const struct tree *tree;
-    bool is_sound;    /* its server can start from it */
+    bool is_sound;    /* a server can start from it */
     zxid_t committed; /* as far as its log proves */
     epoch_t entered;  /* its current epoch */
 };
@@ -52,6 +52,8 @@ static struct legacy legacy_of(struct disk *disk, const struct server_config *co
     struct disk_file *files = arena_alloc(arena, (disk->file_count + 1) * sizeof *files);
     struct recovery recovery;
     recovery_begin(&recovery, arena, disk_image(disk, files));
+    /* The checker must know all that any server can read from the disk, whatever its release. */
+    recovery.is_release = true;
     zxid_t committed = log_proof_recover(&recovery, config->tick_ms, config->sync_limit_ticks);
     tree_kill_orphans(recovery.tree);
     struct epochs epochs = {0};

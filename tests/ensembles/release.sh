@@ -118,9 +118,18 @@ expect 1 'needs zk-4712 (fixed in 3.9.3).' "$zksim" run tests/data/stalled-log-g
 
 # As in the jar, it stays with its leader if that sends the same writes again, and its next start replays them twice.
 expect 1 'reported a digest mismatch' \
-    "$zksim" run tests/data/logged-twice.scn --release 3.8.0 --seed 3 --history "$scratch/twice.db"
+    "$zksim" run tests/data/logged-twice.scn --release 3.8.0 --seed 3 --history "$scratch/twice.db" \
+    --dump-disks "$scratch/twice"
 expect 0 'only stepped-down recovered.' sqlite3 "$scratch/twice.db" "SELECT 'only ' || group_concat(observation, ' ')
     || '.' FROM v_observations WHERE observation IN ('stepped-down', 'refused', 'recovered') AND time_ms > 2000"
+
+# Every release starts from that log, as the jar of 3.9.6 does, and the checker knows what follows the repeated writes.
+cp "$scratch"/twice/server-1/version-2/* "$scratch/twice/server-3/version-2"
+printf '%s\n' 'servers 3' 'clients 1' 'set digest.enabled false' 'script client 1 at 1: at 2s get /later' 'run for 4s' \
+    > "$scratch/later.scn"
+for release in 3.8.0 3.9.6; do
+    expect 0 'get /later => ""' "$zksim" run "$scratch/later.scn" --release "$release" --load-disks "$scratch/twice"
+done
 
 # With zk-4712 a snapshot may begin during an election, and the next leader's SNAP replaces its tree.
 # This seed reaches snapshot_stage_leave_tree() with such a snapshot, which must not end zksim.

@@ -8,10 +8,7 @@
 static zxid_t recover(const struct server *server, struct recovery *recovery, struct arena *scratch,
                       const struct disk_image *disk)
 {
-    recovery_begin(recovery, scratch, *disk);
-    recovery->may_repeat = server_flaw_is_real(server, FLAW_ZK_4712);
-    recovery->txn_max = server_packet_octets_max(server);
-    replica_configure(server, recovery->tree);
+    replica_begin_recovery(server, recovery, scratch, *disk);
     return recovery_run(recovery) == RECOVERY_OK ? recovery->tree->last_processed : -1;
 }
 
