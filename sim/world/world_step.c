@@ -14,7 +14,7 @@
 #include "sim/world/world_apache.h"
 #include "sim/world/world_internal.h"
 
-#define PACKET_MAX_LEAST 1024U /* no jute.maxbuffer is smaller */
+#define FOREIGN_LENGTH_LEAST (1U << 28) /* text and TLS begin with octets that read as such a length */
 
 static void inspect(struct world *world, uint32_t index)
 {
@@ -122,29 +122,47 @@ static void deliver_close(struct world *world, uint32_t connection, unsigned to)
     world_step_node(world, end.node, &input);
 }
 
-static void count_received(struct world *world, uint32_t connection, uint32_t node)
-{
-    struct node_work *work = &world->nodes[node].work;
-    enum channel channel = world->network.connections[connection].channel;
-    world->nodes[node].deeds += channel == CHANNEL_QUORUM; /* a long history comes as thousands of messages */
-    if (channel == CHANNEL_CLIENT) {
-        work->requests++;
-    } else {
-        work->messages++;
-    }
-}
-
 /* A server closes the connection without a word, and only the world knows both the size and the limit. */
-static void note_long_request(struct world *world, uint32_t client, uint32_t server, struct bytes message)
+static void note_long_request(struct world *world, uint32_t client, uint32_t server, uint32_t octets)
 {
     if (world->record == NULL || world->nodes[server].kind != NODE_SERVER) {
         return;
     }
-    struct jute_reader reader = jute_reader_of_bytes(message);
-    uint32_t octets = (uint32_t)jute_read_int32(&reader);
     uint32_t limit = ((const struct server_config *)world->nodes[server].config)->packet_octets_max;
-    if (octets > limit && octets < bytes_size(message)) {
+    if (octets > limit && octets < FOREIGN_LENGTH_LEAST) {
         remark_add_long_frame(world->record, client, (int64_t)world->now, (struct long_frame){false, octets, limit});
+    }
+}
+
+/* A request counts once its length has arrived.  A four-letter word reads as a length, and so counts as one. */
+static void count_requests(struct world *world, struct connection *of, struct bytes message)
+{
+    for (size_t at = 0, size = bytes_size(message); at < size;) {
+        if (of->length_octets == 0 && of->request_left > 0) {
+            uint32_t taken = (uint32_t)MIN(of->request_left, size - at);
+            of->request_left -= taken;
+            at += taken;
+            continue;
+        }
+        of->request_left = of->request_left << 8 | message.data[at++];
+        if (++of->length_octets == sizeof(int32_t)) {
+            of->length_octets = 0;
+            world->nodes[of->ends[1].node].work.requests++;
+            note_long_request(world, of->ends[0].node, of->ends[1].node, of->request_left);
+        }
+    }
+}
+
+static void count_received(struct world *world, struct connection *of, unsigned to, struct bytes message)
+{
+    struct world_node *node = &world->nodes[of->ends[to].node];
+    node->deeds += of->channel == CHANNEL_QUORUM; /* a long history comes as thousands of messages */
+    if (of->channel != CHANNEL_CLIENT) {
+        node->work.messages++;
+    } else if (to == 1) {
+        count_requests(world, of, message);
+    } else {
+        node->work.requests++;
     }
 }
 
@@ -154,13 +172,10 @@ static inline bool count_message(struct world *world, uint32_t connection, unsig
     if (segment->kind == SEGMENT_PIECE) {
         return false;
     }
-    const struct connection *of = &world->network.connections[connection];
+    struct connection *of = &world->network.connections[connection];
     struct bytes message = {segment->octets, (int32_t)segment->length};
     world_record_delivery(world, segment);
-    count_received(world, connection, of->ends[to].node);
-    if (segment->length > PACKET_MAX_LEAST && of->channel == CHANNEL_CLIENT) {
-        note_long_request(world, of->ends[1 - to].node, of->ends[to].node, message);
-    }
+    count_received(world, of, to, message);
     if (world->message_watcher != NULL) {
         world_show_message(world, link_of(connection, 1 - to), true, message);
     }

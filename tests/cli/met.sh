@@ -144,6 +144,13 @@ expect 1 'zxid -1' run 'flaw zk-1412' 'script client 1 at 1: create /a, create /
 expect_status 1 grep -q 'no-lost-watch is violated' <(with_status 1 "$zksim" run "$scratch/s.scn")
 expect 0 'because a reply had 1068 bytes, and jute.maxbuffer is 1024' \
     run 'clients 1' 'set packetMax 1024' 'workload register rate=5/s keys=1 value=980' 'run for 10s'
+# A program's writes need not be whole requests.  The Python host itself splits what exceeds 1 MiB.
+cp tests/data/uneven_writes.py "$scratch"
+for way in large split joined; do
+    expect 0 'as expected' run "program 1 uneven_writes.py $way" 'set jute.maxbuffer 4MiB' 'run for 9s' \
+        'expect server-conformance'
+done
+expect 1 'a request had 3000051 bytes' run 'program 1 uneven_writes.py large' 'run for 9s' 'expect disconnections = 0'
 cp tests/data/eager_client.py "$scratch"
 expect 0 'as expected' run 'protocol exec python3 eager_client.py' 'nodes 1 app' 'run for 9s' 'expect server-conformance'
 
