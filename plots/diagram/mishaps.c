@@ -48,7 +48,7 @@ static uint64_t last_known_open(const struct record *record, const struct messag
         const struct message_row *row = &g_array_index(record->messages, struct message_row, i);
         if (row->connection == message->connection && row->seq < seq) {
             seq = row->seq;
-            *has_arrived = row->from == message->from && row->delivered_seq != 0;
+            *has_arrived = row->from == message->from && row->to == message->to && row->delivered_seq != 0;
         }
     }
     return seq;
@@ -99,14 +99,17 @@ static bool may_have_closed(const struct record *record, const struct message_ro
 
 bool mishaps_is_undelivered(const struct record *record, const struct message_row *message)
 {
-    /* Elections close connections unobserved, and in a search a datagram that stays under way stands for a lost one. */
-    if (message->delivered_seq != 0 || message->channel == CHANNEL_ELECTION || message->channel == CHANNEL_PLUGIN ||
-        (record->faults->len > 0 && message->sent_ns < record->run.simulated_ns - FLIGHT_MAX_NS)) {
+    bool is_datagram = message->channel == CHANNEL_PLUGIN;
+    bool is_vote = message->channel == CHANNEL_ELECTION; /* their connections close unobserved, even without a fault */
+    bool is_old = message->sent_ns < record->run.simulated_ns - FLIGHT_MAX_NS;
+    if (message->delivered_seq != 0 || (is_old && (is_vote || record->faults->len > 0)) ||
+        (is_datagram && mishaps_are_possible(record))) {
         return false;
     }
     bool has_arrived;
     uint64_t opened = last_known_open(record, message, &has_arrived);
-    return !has_fault_since(record, message, has_arrived ? opened : 0) && !may_have_closed(record, message, opened);
+    return !has_fault_since(record, message, has_arrived ? opened : 0) &&
+           (is_datagram || is_vote || !may_have_closed(record, message, opened));
 }
 
 static void add_line(const struct record *record, const struct diagram_row *row, GString *out)

@@ -105,6 +105,15 @@ def test_only_a_fault_that_hits_a_message_loses_it():
         check(word in next(line for line in text.splitlines() if "setData" in line), text)
 
 
+def test_votes_and_datagrams_in_flight_are_not_lost():
+    echo = f"protocol {TOP}/scenarios/protocols/echo.c\nnodes 1 server\nnodes 1 client\nask clients every 10ms: echo a"
+    for nodes, status in ("servers 3", 1), (echo, 0):
+        (HERE / "end.scn").write_text(f"{nodes}\nnetwork wan\nrun for 100ms\n")
+        screen("run end.scn --record messages --history end.db", status, 45)
+        text = screen("show end.db --pings", 0, 45)
+        check("(lost)" not in text and "(not delivered)" in text, text)
+
+
 def test_an_early_sync_is_shown():
     in_order(search_with_early_sync(), "sync /a: too early to cover the write", "getData /a", "The sync began before")
 
