@@ -97,19 +97,31 @@ static bool may_have_closed(const struct record *record, const struct message_ro
     return false;
 }
 
+static bool has_later_one_arrived(const struct record *record, const struct message_row *message)
+{
+    for (guint i = record->messages->len; i-- > 0;) {
+        const struct message_row *row = &g_array_index(record->messages, struct message_row, i);
+        if (row->seq > message->seq && row->from == message->from && row->to == message->to &&
+            row->delivered_seq != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool mishaps_is_undelivered(const struct record *record, const struct message_row *message)
 {
-    bool is_datagram = message->channel == CHANNEL_PLUGIN;
-    bool is_vote = message->channel == CHANNEL_ELECTION; /* their connections close unobserved, even without a fault */
+    /* Elections close connections unobserved, and a plug-in that has not started yet receives nothing. */
+    bool needs_no_fault = message->channel == CHANNEL_ELECTION || message->channel == CHANNEL_PLUGIN;
     bool is_old = message->sent_ns < record->run.simulated_ns - FLIGHT_MAX_NS;
-    if (message->delivered_seq != 0 || (is_old && (is_vote || record->faults->len > 0)) ||
-        (is_datagram && mishaps_are_possible(record))) {
+    if (message->delivered_seq != 0 || (is_old && (needs_no_fault || record->faults->len > 0)) ||
+        (message->channel == CHANNEL_PLUGIN && mishaps_are_possible(record))) {
         return false;
     }
     bool has_arrived;
     uint64_t opened = last_known_open(record, message, &has_arrived);
     return !has_fault_since(record, message, has_arrived ? opened : 0) &&
-           (is_datagram || is_vote || !may_have_closed(record, message, opened));
+           !(needs_no_fault ? has_later_one_arrived(record, message) : may_have_closed(record, message, opened));
 }
 
 static void add_line(const struct record *record, const struct diagram_row *row, GString *out)

@@ -105,13 +105,17 @@ def test_only_a_fault_that_hits_a_message_loses_it():
         check(word in next(line for line in text.splitlines() if "setData" in line), text)
 
 
-def test_votes_and_datagrams_in_flight_are_not_lost():
-    echo = f"protocol {TOP}/scenarios/protocols/echo.c\nnodes 1 server\nnodes 1 client\nask clients every 10ms: echo a"
-    for nodes, status in ("servers 3", 1), (echo, 0):
-        (HERE / "end.scn").write_text(f"{nodes}\nnetwork wan\nrun for 100ms\n")
-        screen("run end.scn --record messages --history end.db", status, 45)
-        text = screen("show end.db --pings", 0, 45)
-        check("(lost)" not in text and "(not delivered)" in text, text)
+def test_votes_and_datagrams_are_lost_only_if_dropped():
+    echo = (f"protocol {TOP}/scenarios/protocols/echo.c\nnodes 1 server\nnodes 1 client\n"
+            "datagrams loss=0% duplicate=0% reorder=0%\nask clients every 2ms: echo a")
+    for lines, seed, status, is_dropped in (("servers 3\nnetwork wan\nrun for 100ms", 1, 1, False),
+                                            ("servers 5\nrun for 900ms", 1, 0, True),
+                                            (f"{echo}\nnetwork wan\nrun for 100ms", 1, 0, False),
+                                            (f"{echo}\nrun for 3s", 2, 0, True)):
+        (HERE / "end.scn").write_text(f"{lines}\n")
+        screen(f"run end.scn --seed {seed} --record messages --history end.db", status, 45)
+        text = output([ZKSIM, "show", "end.db", "--pings", "--until", "100ms"], 0)
+        check(("(lost)" in text, "(not delivered)" in text) == (is_dropped, not is_dropped), text)
 
 
 def test_an_early_sync_is_shown():
