@@ -52,8 +52,7 @@ static struct legacy legacy_of(struct disk *disk, const struct server_config *co
     struct disk_file *files = arena_alloc(arena, (disk->file_count + 1) * sizeof *files);
     struct recovery recovery;
     recovery_begin(&recovery, arena, disk_image(disk, files));
-    /* The checker must know all that any server can read from the disk, whatever its release. */
-    recovery.is_release = true;
+    recovery.is_release = true; /* a release reads on behind a repeated transaction, so the checker must too */
     zxid_t committed = log_proof_recover(&recovery, config->tick_ms, config->sync_limit_ticks);
     tree_kill_orphans(recovery.tree);
     struct epochs epochs = {0};

@@ -68,7 +68,7 @@ zxid_t log_proof_recover(struct recovery *recovery, uint32_t tick_ms, uint32_t s
     struct bytes octets;
     for (zxid_t last = recovery->snapshot_zxid; recovery_next_txn(recovery, &txn, &octets); last = txn.header.zxid) {
         if (zxid_epoch(txn.header.zxid) > zxid_epoch(last) && zxid_counter(last) != 0) {
-            proof.committed = last;
+            proof.committed = MAX(proof.committed, last);
         }
         prove_by_session(&proof, &txn);
         prove_by_time(&proof, &txn.header, tick_ms, ((int64_t)sync_limit_ticks + SPARE_TICKS) * tick_ms);

@@ -134,7 +134,7 @@ static void note_long_request(struct world *world, uint32_t client, uint32_t ser
     }
 }
 
-/* A request counts once its length has arrived.  A four-letter word reads as a length, and so counts as one. */
+/* A request counts with the write that completes its length.  A four-letter word reads as a length too. */
 static void count_requests(struct world *world, struct connection *of, struct bytes message)
 {
     for (size_t at = 0, size = bytes_size(message); at < size;) {

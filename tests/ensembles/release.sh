@@ -128,7 +128,9 @@ cp "$scratch"/twice/server-1/version-2/* "$scratch/twice/server-3/version-2"
 printf '%s\n' 'servers 3' 'clients 1' 'set digest.enabled false' 'script client 1 at 1: at 2s get /later' 'run for 4s' \
     > "$scratch/later.scn"
 for release in 3.8.0 3.9.6; do
-    expect 0 'get /later => ""' "$zksim" run "$scratch/later.scn" --release "$release" --load-disks "$scratch/twice"
+    loaded=("$zksim" run "$scratch/later.scn" --release "$release" --load-disks "$scratch/twice")
+    expect 0 'get /later => ""' "${loaded[@]}"
+    expect 0 'get /later => ""' "${loaded[@]}" --without-flaws
 done
 
 # With zk-4712 a snapshot may begin during an election, and the next leader's SNAP replaces its tree.
