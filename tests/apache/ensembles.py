@@ -6,7 +6,7 @@ import signal
 import subprocess
 
 from loopback import free_ports
-from releases import CLASS_PATH, start_server
+from releases import CLASS_PATH, ask_release, reported, start_server
 
 
 def require_same(name, theirs, ours):
@@ -57,7 +57,9 @@ class Apache:
         self.processes[index] = self.start(index)
 
     def kill(self):
-        for process in self.processes:
+        for process, host in zip(self.processes, self.hosts):
+            if not reported and process.poll() is None:  # a short test can end before the first question is answered
+                ask_release(int(host.rpartition(":")[2]))
             process.kill()
         for process in self.processes:
             process.wait()
