@@ -190,6 +190,7 @@ int command_debug(int argc, char **argv)
                             : debug(argv[1], seed, break_text, &options, arguments);
         }
     }
+    g_free(options.load_disks); /* a history can set it, although it is no option here */
     g_strfreev(arguments);
     command_free_values(ENTRIES(entries));
     return status;
