@@ -267,7 +267,8 @@ def kill_until_it_ends(process, is_victim):
 
 
 def kill_in_a_sweep(scenario, wanted_depth):
-    process = start(f"sweep {scenario} --seeds 1..1000 -j1 --format json")
+    # The leak check is a child process too, and its parent stays stopped if it is killed.
+    process = start(f"sweep {scenario} --seeds 1..1000 -j1 --format json", LSAN_OPTIONS="detect_leaks=0")
     said = kill_until_it_ends(process, lambda said, depth, _: b'"seed": 1,' in said and depth == wanted_depth)
     summary = json.loads([line for line in said.splitlines() if line.startswith("{")][-1])
     check(summary["runs"] > 0 and summary["outcome"]["failed"] == 0, f"the finished runs are not kept as they were: {summary}")

@@ -15,7 +15,7 @@ import zipfile
 from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import TOP, ZKSIM, check, run_tests, volume, wait_until, with_seed
+from harness import TOP, ZKSIM, check, needs, run_tests, volume, wait_until, with_seed
 from java import compile_java, jars, scenario
 from programs import FOLDER, call, has, write
 
@@ -175,6 +175,7 @@ def test_full_heap():
 
 
 def test_limits_on_memory_and_threads():
+    needs(b"__asan_init" not in Path(ZKSIM).read_bytes(), "a build without sanitizers, which reserve terabytes")
     subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", FOLDER.parent / "few.so"], input=NO_THREADS, text=True,
                    check=True)
     for run in ("run", one_server(), APACHE), ("run", needy("nothing")):
