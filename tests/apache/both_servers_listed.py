@@ -22,3 +22,5 @@ if not since("3.9.3"):
                                                      "monotonic-reads", "read-your-writes"),
                       "the bug zk-4712 shows where the flaw does not", "the jar"),
                Listed("operators/19", ("stable-after-heal",), "the jar synchronises only after a stalled fsync", "the jar")]
+if since("3.9.4"):
+    LISTED += [Listed("apache/unsynced-log", ("server-conformance",), "the bug unsynced-log", "the jar")]
