@@ -5,12 +5,13 @@ import shlex
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import ZKSIM, check, run_tests
+from harness import ZKSIM, check, run_tests, volume
 from programs import FOLDER, call, has
 from shards import answer
 from terminal import run_on_terminal
 
 FEW = "--steps=10000000"
+FEWER = f"--steps={volume(3000000, 10000000)}"
 WRITES = "servers 3; clients 1; script client 1: create /a 1, create /b 2"
 ELECTION = "servers 3; clients 0; explore from boot; explore prompt boot,connect,close,quorum,client,disk,tasks"
 # The first round of a recipe.
@@ -56,7 +57,7 @@ def test_atomic_commit():
     breaks("ac-agreement", commit("3pc"), "--partitions=1")
     breaks("ac-agreement", commit("3pc"), "--timing=any")
     check("restarts" not in breaks("ac-non-blocking", commit("2pc"), "--crashes=1")["within"], "it blocks without")
-    holds("ac-agreement", commit("quorum"), "--partitions=1", FEW)
+    holds("ac-agreement", commit("quorum"), "--partitions=1", FEWER)
     assumed = holds("ac-non-blocking", commit("3pc"), "--crashes=1")["assumptions"]
     check(assumed["timing"] == "no timeout fires early" and assumed["timeouts"] is None, assumed)
 
@@ -125,7 +126,7 @@ def test_walks_find_a_deep_bug():
 
 
 def test_a_tuned_plan_is_searched_as_written():
-    found = explore(ELECTION, "--states=30000")
+    found = explore(ELECTION, f"--states={volume(3000, 30000)}")
     check(found["complete"] and "delays" in found["within"] and not found["as_expected"], found)
     has(str(found["outcome"]["gaps"]), "as written is too large")
     breaks("ac-agreement", commit("3pc"), "--partitions=1", "--prompt=boot")
@@ -178,21 +179,25 @@ def test_a_small_round_is_no_whole_answer():
 
 def test_plans_keep_their_status_in_rounds():
     for name in "2pc-no", "3pc-power-loss", "counter-reset", "group-expiry", "lock-naive", "pipeline-watch", "tasks":
-        one, rounds = (answer("explore", f"explore/{name}", "--strict", FEW, f"--defaults={defaults}")
+        one, rounds = (answer("explore", f"explore/{name}", "--strict", FEWER, f"--defaults={defaults}")
                        for defaults in ("off", "auto"))
         check(one["as_expected"] and rounds["as_expected"] and violated(one) == violated(rounds), rounds)
     holds("ac-agreement", commit("2pc") + ",C,D", "--partitions=1", FEW)
 
 
 def test_a_recovery_that_meets_a_limit_is_no_violation():
-    """One walk leaves so many stale votes on a link that no continuation fits into a state."""
+    """One walk leaves so many stale votes on a link that no continuation fits into a state.
+
+    It is the eighth from boot, and needs these steps.  The limit of states only cuts the other rounds short.
+    """
     found = holds("available-after-heal", "servers 3; clients 1; script client 1: create /a 1", "--crashes=1",
-                  "--flaw=zk-975", "--guarantee=available-after-heal", "--steps=60000000")
+                  "--flaw=zk-975", "--guarantee=available-after-heal", "--steps=60000000",
+                  f"--states={volume(2000, 1000000)}")
     has(found["assumptions"]["recovery"], "--fair")
 
 
 def test_an_endless_workload_is_named():
-    found = explore(lock(1).replace(" rounds=1", ""), "--steps=2000000")
+    found = explore(lock(1).replace(" rounds=1", ""), f"--steps={volume(200000, 2000000)}")
     check(not found["complete"] and "rounds=1" in found["warnings"][0], found)
 
 
