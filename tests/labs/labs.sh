@@ -3,11 +3,14 @@
 # That is tried with lab 1.  With ZKSIM_SLOW=1, each lab checks its solution and the three idle submissions.
 # Where Python is a lab's second language, its solution takes all tests in labs 1 and 6, and otherwise the first one.
 # Lab 1 also checks a sample of its other submissions, and two idle submissions in Python.
-# With ZKSIM_SLOW=2, every submission is checked on two ranges of seeds.  They lie in build/labs/LAB/ afterwards.
+# Solutions meet every scenario of those tests, but only the first fifth of its seeds.
+# With ZKSIM_SLOW=2, they meet all seeds, and every submission is checked on two ranges of them.
+# The submissions lie in build/labs/LAB/ afterwards.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 zksim=$(realpath "$1")
 source tests/support/expect.sh
+source tests/support/short_labs.sh
 labs=$PWD/scenarios/labs
 built=$PWD/build/labs
 measure() { tests/tools/labs.py "$zksim" "$@"; }
@@ -19,21 +22,26 @@ expect_status 0 measure mistakes --count 0 --language python
 expect_status 0 measure solutions --count 0 --language python
 
 if is_slow; then
+    short=$scratch/labs
+    copy_short_labs "$labs" "$short"
+    folders_of() { xargs -d '\n' dirname | sort -V; }
+    mapfile -t in_c < <(grep -l '^file=.*\.c$' "$short"/*/lab.ini | folders_of)
+    mapfile -t in_python < <({ grep -l '^file=.*\.py$' "$short"/*/lab.ini; ls -d "$short"/*/python; } | folders_of)
+
     # All submissions take over an hour, so every row goes to the log.  `expect` would keep only the first ones.
     sample=(--first-labs "$(volume 1 100)" --ranges "$(volume 1 2)" "-j$(nproc)")
     measure mistakes "${sample[@]}" --count "$(volume 2 100)"
-    measure solutions "${sample[@]}" --count "$(volume 1 100)"
-    for kind in solutions mistakes; do
-        measure "$kind" "${sample[@]}" --count "$(volume 1 100)" --language python
-    done
-    expect_status 0 measure solutions --only solution
+    measure solutions "${in_c[@]}" "${sample[@]}" --count "$(volume 1 100)"
+    measure solutions "${in_python[@]}" "${sample[@]}" --count "$(volume 1 100)" --language python
+    measure mistakes "${sample[@]}" --count "$(volume 1 100)" --language python
+    expect_status 0 measure solutions "${in_c[@]}" --only solution
     expect_status 0 measure mistakes --only does-nothing,refuses,says-maybe
-    expect_status 0 measure solutions 1 6 10 11 --only solution --language python
+    expect_status 0 measure solutions "$short"/{1,6,10,11}-* --only solution --language python
     for solution in "$built"/*/python/solution; do
         lab=$(basename "${solution%/python/*}")
         [[ $lab != [16]-* ]] || continue
         first=$(sed -n 's/^\[\(.*\)\]$/\1/p' "$labs/$lab/lab.ini" | sed -n 2p)
-        expect_status 0 "$zksim" lab check "$solution" --lab "$labs/$lab" --test "$first" --report /dev/null
+        expect_status 0 "$zksim" lab check "$solution" --lab "$short/$lab" --test "$first" --report /dev/null
     done
     expect_status 0 measure mistakes 1 --only does-nothing,refuses --language python
 else
@@ -41,21 +49,26 @@ else
     expect 0 'fixed-leader: 0 points' measure mistakes 7 --only fixed-leader --language python
 fi
 
+# A report has a thorough diagnosis, which costs far more than the check.
+reports=$(volume 1 100)
 for lab in "$labs"/[0-9]*; do
     name=$(basename "$lab")
     is_slow || [[ $name = 1-* ]] || continue
     expect 0 "which you complete" "$zksim" lab start "${name%%-*}" "$scratch/$name"
-    expect 1 ": fails with seed" "$zksim" lab check "$scratch/$name" --fail-fast
+    report=()
+    [ "${name%%-*}" -le "$reports" ] || report=(--report /dev/null)
+    expect 1 ": fails with seed" "$zksim" lab check "$scratch/$name" --fail-fast "${report[@]}"
     expect 2 "exists already" "$zksim" lab start "${name%%-*}" "$scratch/$name"
     expect 0 "Hint 1 of 3" "$zksim" lab hint 1 "${name%%-*}"
     expect 2 "this lab has 3 hints" "$zksim" lab hint 4 "${name%%-*}"
 done
 
 if is_slow; then
-    expect 1 "the writer had set /config/host" "$zksim" lab check "$built/6-configuration/deletes-late" --test whole
-    expect 1 "always sequential kv" "$zksim" lab check "$built/8-caches/loses-patience" --fail-fast
-    expect 1 "Nothing went wrong in this run" "$zksim" lab check "$built/4-three-phase-commit/too-early" --test disagree
-    expect 1 "these faults may be used here: partition, isolate, heal" "$zksim" lab check "$built/4-three-phase-commit/kills" --test disagree
+    told() { "$zksim" lab check "$built/$1" --report /dev/null "${@:2}"; }
+    expect 1 "the writer had set /config/host" told 6-configuration/deletes-late --test whole
+    expect 1 "always sequential kv" told 8-caches/loses-patience --fail-fast
+    expect 1 "Nothing went wrong in this run" told 4-three-phase-commit/too-early --test disagree
+    expect 1 "these faults may be used here: partition, isolate, heal" told 4-three-phase-commit/kills --test disagree
 fi
 
 # ---- what a student may have forgotten is named ----
