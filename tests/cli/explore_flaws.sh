@@ -6,6 +6,7 @@
 #
 # Without ZKSIM_SLOW or a FLAW: those of a second, and what is complete without a flaw.
 # With ZKSIM_SLOW=1 every flaw, but only one of the long ones twice, and a large space only as deep as its flaws lie.
+# The other long ones may be sought in a part of their space: see `needless`.
 # Steps are counted as the published specifications count them (tests/cli/steps.awk); `published` is the length of their counterexample, `TLC`
 # the CPU seconds it took on the specification.
 set -uo pipefail
@@ -88,6 +89,21 @@ elect-by-old-quorum    reconfig-remove - - atomic - long
 ROWS
 }
 
+# These flaws show only after 100,000 states, most of which differ in the order of steps that the flaw does not need.
+declare -A needless=(
+    [zk-5010+zk-1208]=tasks [zk-3023]=disk,log,sync [early-newleader-ack]=tasks [zk-4646]=tasks [zk-3911]=tasks
+    [zk-4925]=disk,tasks [apply-out-of-order]=disk,tasks [zk-2355]=disk,tasks
+)
+narrowing() { # FLAW SCENARIO: prints the option that makes those steps atomic
+    [ -z "${needless[$1]:-}" ] ||
+        sed -n "s/^explore  *prompt \(.*\)/--prompt=\1,${needless[$1]}/p" "scenarios/explore/$2.scn"
+}
+
+is_large() { # SCENARIO
+    awk -v name="$1" -v most="$most_states" '$1 == name && $2 == "-" && $5 > most { n++ } END { exit !n }' \
+        docs/results/explorations.tsv
+}
+
 number_of() { # KEY FILE: a number in the explorer's JSON
     grep -o "\"$1\": [0-9.]*" "$2" | head -1 | grep -o '[0-9.]*$'
 }
@@ -97,11 +113,10 @@ violated_in() { # FILE: the guarantees, a line each
 }
 
 # Without a flaw, to the end of the same budgets.  Where the depth is one of them, the flaw was found in half as many choices.
-clean() { # SCENARIO CHOICES
+clean() { # SCENARIO CHOICES [OPTION]
     local so_far needed=$((2 * $2)) depth=()
-    if awk -v name="$1" -v most="$most_states" '$1 == name && $2 == "-" && $5 > most { n++ } END { exit !n }' \
-        docs/results/explorations.tsv; then
-        needed=$2 depth=(--depth "$2")
+    if is_large "$1"; then
+        needed=$2 depth=(--depth "$2" "${@:3}")
     fi
     with_status '0|1' timeout 3600 "$zksim" explore "scenarios/explore/$1.scn" "${depth[@]}" --memory 4GiB --format json > "$scratch/clean" 2> "$scratch/errors"
     grep -q '"verdict": "violated"' "$scratch/clean" && failed "$1 without a flaw: $(grep -o '"guarantee": "[a-z-]*", "verdict": "violated"' "$scratch/clean")"
@@ -137,12 +152,17 @@ search() { # NAME FLAW SCENARIO GUARANTEE [OPTION]
 
 find() { # FLAW SCENARIO GUARANTEE PUBLISHED GRAIN TLC CLASS
     local broken choices steps= longer=
-    search found "$1" "$2" "$3" || return
     if [ "$7" != short ] && ((unreduced-- <= 0)); then
+        local option space=$2
+        option=$(narrowing "$1" "$2")
+        search found "$1" "$2" "$3" ${option:+"$option"} || return
         choices=$(number_of depth "$scratch/found")
-        [ "$choices" -le "${most[$2]:--1}" ] || most[$2]=$choices
+        # A search to the end covers each part of the space, but one to a depth needs the same plan.
+        ! is_large "$2" || space+=${option:+ $option}
+        [ "$choices" -le "${most[$space]:--1}" ] || most[$space]=$choices
         return
     fi
+    search found "$1" "$2" "$3" || return
     search shortest "$1" "$2" "$3" --no-reduction || return
     choices=$(number_of depth "$scratch/shortest")
     [ "$(number_of depth "$scratch/found")" = "$choices" ] || longer=" ($(number_of depth "$scratch/found"))"
@@ -158,7 +178,7 @@ for flaw in $only; do
     rows | grep "^$flaw " > /dev/null || failed "no row for the flaw '$flaw'"
 done
 [ ! -s "$tally/failures" ] || exit
-declare -A most # choices, by scenario
+declare -A most # choices, by scenario and option
 echo '| flaw | scenario | breaks | choices | steps | published | states without reductions | states | transitions | CPU s | MiB | TLC CPU s |'
 echo '|---|---|---|---|---|---|---|---|---|---|---|---|'
 while read -r flaw scenario guarantee published grain tlc class; do
@@ -175,7 +195,9 @@ if [ -n "$short" ]; then
         clean "$scenario" 0
     done
 else
-    for scenario in $(printf '%s\n' "${!most[@]}" | LC_ALL=C sort); do
-        clean "$scenario" "${most[$scenario]}"
-    done
+    # Unless the whole table is wanted, explore_whole.sh is enough for these: it searches them to the end.
+    ((unreduced >= 0)) || unset 'most[zab]' 'most[zab-observer-counts]'
+    while read -r scenario option; do
+        clean "$scenario" "${most[$scenario${option:+ $option}]}" ${option:+"$option"}
+    done < <(printf '%s\n' "${!most[@]}" | LC_ALL=C sort)
 fi
