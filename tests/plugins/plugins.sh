@@ -13,6 +13,7 @@ compile_with() { # 'VARIABLE=VALUE...'
 }
 
 effort=--effort=$(by_tier 1 100)
+any_effort=--effort=$(volume 1 100) # where the size of the result does not matter
 
 expect 0 ' 0 not as expected' "$zksim" sweep scenarios/protocols/*.scn --seeds "1..$(volume 1 4)"
 
@@ -48,7 +49,7 @@ expect 0 'counts-earlier-terms' "$zksim" list flaws scenarios/protocols/raft.scn
 expect 1 'flaws: forgets-numbers' "$zksim" run scenarios/protocols/once.scn --flaw forgets-numbers --history "$scratch/once.db"
 expect 1 'always linearizable counter is violated' "$zksim" check "$scratch/once.db"
 expect 1 ' 3 not as expected' "$zksim" sweep scenarios/protocols/once.scn --seeds 1..3 --flaw forgets-numbers
-expect 0 'flaw     forgets-numbers' sh -c "'$zksim' shrink scenarios/protocols/once.scn --seed 1 --flaw forgets-numbers $effort -o '$scratch/once.scn' && cat '$scratch/once.scn'"
+expect 0 'flaw     forgets-numbers' sh -c "'$zksim' shrink scenarios/protocols/once.scn --seed 1 --flaw forgets-numbers $any_effort -o '$scratch/once.scn' && cat '$scratch/once.scn'"
 expect 1 'rules ' "$zksim" explore scenarios/protocols/explore/raft.scn --flaw forgets-vote -o "$scratch/votes.schedule"
 expect 1 'always at most 1 leads per term is violated' "$zksim" replay "$scratch/votes.schedule" --history "$scratch/votes.db" --record messages
 expect 0 '- vote -' "$zksim" show "$scratch/votes.db" # which is chatter only between our own servers
@@ -75,14 +76,17 @@ done
 
 # ---- one file, one digest; also when what has no value has other octets ----
 unset_differs="CC=clang CFLAGS=-ftrivial-auto-var-init=pattern"
+# The first protocol gets all four, and the others at least the two that differ most from the usual.
+builds=("CFLAGS=-O0" "$unset_differs" "CC=clang" "CC=clang CFLAGS=-O0")
 digest() { "$zksim" run "scenarios/protocols/$1.scn" --seed 3 "${@:2}" | sed -n 's/^digest //p'; }
 for name in lease $(by_tier '' 'echo once backup raft chunks dynamo'); do
     want=$(digest "$name")
     [ -n "$want" ] || failed "$name: no digest"
     [ "$(digest "$name" --record messages)" = "$want" ] || failed "$name: another digest when messages are recorded"
-    for compiler in "CFLAGS=-O0" "CC=clang" "CC=clang CFLAGS=-O0" "$unset_differs"; do
+    for compiler in "${builds[@]}"; do
         [ "$(compile_with "$compiler"; digest "$name")" = "$want" ] || failed "$name: another digest with $compiler"
     done
+    builds=("${builds[@]:0:$(volume 2 4)}")
 done
 
 # A gap in a struct that is sent shows, however the struct is made.
@@ -207,7 +211,7 @@ expect 0 'as expected' "$zksim" run $agree
 expect 1 'agree.c:31: one-1 has -3' "$zksim" run $agree --flaw forgets
 with_status 1 "$zksim" run $agree --flaw forgets --record messages --history "$scratch/agree.db" > "$scratch/out"
 expect 0 '[agree.c:31: one-1 has -3]' "$zksim" show "$scratch/agree.db" --violation
-expect 0 'expect   violated invariant' sh -c "'$zksim' shrink $agree --flaw forgets --seed 1 $effort -o '$scratch/agree.scn' && cat '$scratch/agree.scn'"
+expect 0 'expect   violated invariant' sh -c "'$zksim' shrink $agree --flaw forgets --seed 1 $any_effort -o '$scratch/agree.scn' && cat '$scratch/agree.scn'"
 for order in breadth depth 'breadth -j2'; do
     # shellcheck disable=SC2086 # words
     expect 1 'agree.c:31: one-1 has -3' "$zksim" explore $agree --flaw forgets --order $order -o "$scratch/agree.schedule"
@@ -215,7 +219,7 @@ for order in breadth depth 'breadth -j2'; do
 done
 cp tests/data/plugins/raft-logs.c scenarios/protocols/raft.c "$scratch"
 sed 's/raft\.c/raft-logs.c/' scenarios/protocols/raft.scn > "$scratch/raft-logs.scn"
-expect 0 ' 0 not as expected' "$zksim" sweep "$scratch/raft-logs.scn" --seeds 1..10
+expect 0 ' 0 not as expected' "$zksim" sweep "$scratch/raft-logs.scn" --seeds "1..$(volume 3 10)"
 sed -i 's/!fits(letter) || index > /index > /' "$scratch/raft.c" # followers take entries whatever comes before them
 expect 1 'differ in entry' "$zksim" sweep "$scratch/raft-logs.scn" --seeds 1..30 --until-violated
 
@@ -229,26 +233,45 @@ plugin() {
     } > "$scratch/$1.c"
     printf '%s\n' "protocol $1.c" 'nodes 1 one' 'run for 100ms' > "$scratch/$1.scn"
 }
-# breaks NAME TEXT CODE...: no-crash says so
-breaks() { plugin "$1" "${@:3}"; expect 1 "$2" "$zksim" run "$scratch/$1.scn"; }
-breaks asserts "asserts.c:7: 'zero == 1' does not hold" 'assert(zero == 1);'
-breaks divides 'divides.c:7: divides by zero' 'zero = 7 / zero;'
-with_status 1 "$zksim" run "$scratch/divides.scn" --record messages --history "$scratch/divides.db" > "$scratch/out"
-expect 0 '[divides.c:7: divides by zero]' "$zksim" show "$scratch/divides.db" --violation
-breaks writes 'writes.c:7: reads or writes outside its memory' '*nowhere = 7;'
-breaks loops 'loops.c:7: does not return' 'while (zero == 0) { }'
-breaks recurses 'uses up its stack' 'zero = deep(0);'
-breaks leaks 'holds more than 256 MiB of memory' 'for (;;) { memset(malloc(1 << 20), 1, 1 << 20); }'
-breaks frees 'frees memory twice' 'void *block = malloc(8); free(block); free(block);'
-breaks copies 'copies.c:7: reads or writes outside its memory' 'strcpy((char *)nowhere, "x");'
-breaks jumps 'jumps.c:7: reads or writes outside its memory' '((void (*)(void))nowhere)();'
-breaks prints 'prints.c:7: reads or writes outside its memory' 'zksim_log("%s", (char *)nowhere + 7);'
-breaks sends 'sends.c:7: there is no node 5' 'zksim_send(5, 0, "", 1);'
-breaks opens-nothing "the scenario has no ZooKeeper servers; add 'servers 3'" 'zksim_zk_open(NULL);'
-breaks asks-nobody 'asks ZooKeeper before zksim_zk_open()' 'zksim_zk_sync("/", NULL);'
-breaks aborts 'aborts.c:7: calls abort()' 'abort();'
-breaks visits 'may call zksim_visit()' 'zksim_visit(0);'
-breaks asks-time 'calls time(), which does not work in a node of zksim: use zksim_now()' '{ extern long secret(void *) __asm__("time"); secret(0); }'
+# Each case breaks no-crash, with the words of its comment.  They share a file, because compiling takes most of the time.
+cat > "$scratch/breaks.c" << 'END'
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+#include <zksim.h>
+#define CASE(number) static __attribute__((noinline)) void case_##number(void)
+static volatile int zero;
+static int *volatile nowhere;
+extern long secret(void *) __asm__("time");
+static int deep(int n) { volatile char room[999]; room[n % 999] = 1; return n == -1 ? 0 : deep(n + 1) + room[7]; }
+CASE(0) { zero = 7 / zero; } // breaks.c:10: divides by zero
+CASE(1) { assert(zero == 1); } // breaks.c:11: 'zero == 1' does not hold
+CASE(2) { *nowhere = 7; } // breaks.c:12: reads or writes outside its memory
+CASE(3) { while (zero == 0) { } } // breaks.c:13: does not return
+CASE(4) { zero = deep(0); } // uses up its stack
+CASE(5) { for (;;) { memset(malloc(1 << 20), 1, 1 << 20); } } // holds more than 256 MiB of memory
+CASE(6) { void *block = malloc(8); free(block); free(block); } // frees memory twice
+CASE(7) { strcpy((char *)nowhere, "x"); } // breaks.c:17: reads or writes outside its memory
+CASE(8) { ((void (*)(void))nowhere)(); } // breaks.c:18: reads or writes outside its memory
+CASE(9) { zksim_log("%s", (char *)nowhere + 7); } // breaks.c:19: reads or writes outside its memory
+CASE(10) { zksim_send(5, 0, "", 1); } // breaks.c:20: there is no node 5
+CASE(11) { zksim_zk_open(NULL); } // the scenario has no ZooKeeper servers; add 'servers 3'
+CASE(12) { zksim_zk_sync("/", NULL); } // asks ZooKeeper before zksim_zk_open()
+CASE(13) { abort(); } // breaks.c:23: calls abort()
+CASE(14) { zksim_visit(0); } // may call zksim_visit()
+CASE(15) { secret(0); } // calls time(), which does not work in a node of zksim: use zksim_now()
+static void (*const cases[])(void) = {case_0, case_1, case_2,  case_3,  case_4,  case_5,  case_6,  case_7,
+                                      case_8, case_9, case_10, case_11, case_12, case_13, case_14, case_15};
+static void start(void) { cases[zksim_setting(0)](); }
+ZKSIM_PROTOCOL(.roles = "one", .messages = "hello", .settings = "case=0", .start = start);
+END
+printf '%s\n' 'protocol breaks.c' 'nodes 1 one' 'run for 100ms' > "$scratch/breaks.scn"
+for number in {0..15}; do
+    words=$(sed -n "s|^CASE($number) .* // ||p" "$scratch/breaks.c")
+    expect 1 "$words" "$zksim" run "$scratch/breaks.scn" --set "case=$number"
+done
+with_status 1 "$zksim" run "$scratch/breaks.scn" --record messages --history "$scratch/divides.db" > "$scratch/out"
+expect 0 '[breaks.c:10: divides by zero]' "$zksim" show "$scratch/divides.db" --violation
 
 # ---- users who are always refused learn nothing that could be wrong, or right ----
 printf '%s\n' '#include <zksim.h>' 'static void request(uint64_t request, int operation, char **arguments) { zksim_answer(request, ZKSIM_FAILED, NULL); }' \
