@@ -9,12 +9,12 @@ import textwrap
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
 from harness import check, run_tests
-from programs import FOLDER, call, has, write
+from programs import FOLDER, call, first_finding, has, write
 
 IDLE = "\nwhile True: time.sleep(5)"
 EXPIRE_HOLDER = "at 3s expire app-1"
 FIRST = "time.sleep(me / 2)\n"  # app-1 gets the lock
-SHORT = ["--seeds=1..1", "--faults=reset", "--copies=1"]
+SHORT = ["--seeds=1..1", "--faults=reset", "--copies=1", "-j1", "--diagnosis=none"]
 
 
 def violated(source, *lines, copies=2, seconds=45):
@@ -132,7 +132,7 @@ def test_unseen_work_of_holders():
     for work, is_unseen in (("pass", True), ("print('works')", False)):
         write(f"with zk.Lock('/l'):\n    print('holds')\n    while True: {work}; time.sleep(1)", "inspect", seconds=4)
         check(("cannot tell" in call(0, "run", "app.scn", "--strict")) == is_unseen, work)
-        text = call(0, "try", "app.py", "--seeds=1..1", "--faults=clog", "--copies=1")
+        text = call(0, "try", "app.py", "--seeds=1..1", "--faults=clog", "--copies=1", "-j1")
         check(text.count("cannot tell") == is_unseen and ("No instance goes on" in text) != is_unseen, text)
 
 
@@ -292,14 +292,14 @@ def test_set_up_ends_before_all_faults_and_programs():
 
 def test_try_begins_with_the_classic_faults_of_the_holder():
     write("time.sleep(2 - me)\nwith zk.Lock('/l'):\n    while True: time.sleep(1); print('working')")
-    has(call(1, "try", "app.py", "--seeds=1..1", "--faults=expire"), "fails at a fault point: inspect holders")
+    has(first_finding("app.py", "--seeds=1..1", "--faults=expire"), "fails at a fault point: inspect holders")
     has((FOLDER / "zksim-try/app-point-1.scn").read_text(), '"sending ping" expire on app-3')
     # This job outlasts a session only if the fault comes at its start.
     write("while True:\n    with zk.Lock('/l'): time.sleep(11.5); print('done'); time.sleep(0.1)")
-    has(call(1, "try", "app.py", "--seeds=1..1", "--faults=expire"), "fails at a fault point: inspect holders")
+    has(first_finding("app.py", "--seeds=1..1", "--faults=expire"), "fails at a fault point: inspect holders")
     write("while True: zk.retry(zk.exists, '/'); time.sleep(2)")
     text = call(0, "try", "app.py", "--seeds=1..3", "--copies=1", "--faults=expire,isolate,lose-answer",
-                "--without=connection-errors")
+                "--without=connection-errors", "-j1")
     check(re.search("NOT CHECKED: no copy met a crash[;\n]", has(text, "2 of 2 were hit")), text)
 
 
@@ -315,7 +315,8 @@ def test_work_without_waiting_is_not_slowed():
 
 def test_try_holds_a_request_and_ranks_the_findings():
     write("time.sleep(me)\nif not zk.exists('/once'):\n    zk.create('/once', ephemeral=True)\ntime.sleep(9)")
-    text = call(1, "try", "app.py", "--copies=2", "--faults=clog,lose-answer", "--seeds=1..4")
+    text = call(1, "try", "app.py", "--copies=2", "--faults=clog,lose-answer", "--seeds=1..4", "-j1",
+                "--diagnosis=none")
     has(text, "at a fault point", "1. no-crash: NodeExistsError", "2. inspect connection-errors", "needs 1 fault", "clog",
         "instances compete for /once", "were down after an error")
 
@@ -350,7 +351,7 @@ def test_try_fits_its_lines_to_the_given_ones():
 
 def test_try_gives_a_fault_to_code_that_only_a_fault_reaches():
     write("try: zk.exists('/a')\nexcept Exception: zk.retry(zk.exists, '/b')" + IDLE)
-    options = ["try", "app.py", "--copies=1", "--faults=lose-answer,reset", "--strict"]
+    options = ["try", "app.py", "--copies=1", "--faults=lose-answer,reset", "--strict", "-j1"]
     has(call(0, *options, "--seeds=101..101"), "Fault points: 2 of 2 were hit", "in 1 of 1 case")
     has(call(1, *options, "--seeds=1..1", '--with=point "app.py:99 exists"'), "1 warning")
 

@@ -23,6 +23,21 @@ def call(status, *arguments, **variables):
     return text
 
 
+def first_finding(*arguments):
+    """What `zksim try` prints up to its worst finding.  It is then interrupted, because shrinking is dear."""
+    with subprocess.Popen([ZKSIM, "try", "-j1", *arguments], cwd=FOLDER, text=True, stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT) as trial:
+        text = ""
+        for line in trial.stdout:
+            text += line
+            if line.startswith(" 1. "):
+                trial.terminate()
+                break
+        rest = trial.stdout.read()
+    check(trial.returncode == 1 and "\n 1. " in text, f"{arguments}: status {trial.returncode}\n{text}{rest}")
+    return text
+
+
 def write(source, *lines, copies=1, seconds=15):
     (FOLDER / "app.py").write_text(HEAD + CONNECT + "\n" + textwrap.dedent(source).strip() + "\n")
     (FOLDER / "app.scn").write_text("\n".join([f"program {copies} app.py", *lines, f"run for {seconds}s", ""]))
