@@ -67,11 +67,12 @@ def test_two_faults_need_a_budget_of_two():
     write(TRIES_TWICE, QUIET, "seeds 3")
     text = call(0, "explore", "app.scn", "--lost-answers=1")
     check("every order" not in has(text, "lose-answer at each of 1 point", "one order of threads"), text)
-    found = explore(1, "--lost-answers=2", "-o", "found.scn", "--seed=7", "--report=found.html")
+    found = explore(1, "--lost-answers=2", "-o", "found.scn", "--seed=7", "--report=found.html", "--diagnosis=none")
     check(found["failures"][0]["lines"].count("lose-answer on app-1 visit 1\n") == 2, found)
     has(call(1, "run", "found.scn"), "it gave up", "seed 7")
     has((FOLDER / "found.html").read_text(), "it gave up")
-    text = call(1, "try", "app.py", "--copies=1", "--faults=lose-answer", "--seeds=2..3", "--with=run for 20s")
+    text = call(1, "try", "app.py", "--copies=1", "--faults=lose-answer", "--seeds=2..3", "--with=run for 20s",
+                "-j1", "--diagnosis=none")
     has(text, "Seed 2 fails at a fault point", "app-point-1.scn", "needs 2 faults")
 
 
