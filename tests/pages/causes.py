@@ -16,6 +16,22 @@ sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 from harness import TOP, ZKSIM, check, run_tests, volume
 
 OTHER_SEEDS = 50001
+SHRUNK = f"{TOP}/tests/data/steps"  # the smaller runs of reports on chaos, in which the wrong step is sought
+TICKER = """#include <zksim.h>
+static uint64_t ticks, last, longest;
+static void start(void) { zksim_arm(0, 1); }
+static void tick(int timer)
+{
+    uint64_t now = zksim_monotonic();
+    longest = last > 0 && now - last > longest ? now - last : longest;
+    last = now;
+    if (++ticks == 250000 && longest > 500) {
+        zksim_broken("it has slept");
+    }
+    zksim_arm(timer, 1);
+}
+ZKSIM_PROTOCOL(.roles = "ticker", .timers = "tick", .start = start, .timer = tick);
+"""
 
 
 def run(folder, *arguments):
@@ -108,8 +124,12 @@ def test_innocent_fault(folder):
 
 
 def test_failure_that_shrinks_slowly(folder):
-    """The usual effort leaves 38 faults, which are too many to try."""
-    causes, screen = report(folder, "chaos", "--flaw", "zk-2846", "--seed", "326")
+    """Each failing run is long, so the usual effort leaves too many faults to try.  Ticks are the cheapest events."""
+    Path(folder, "ticker.c").write_text(TICKER)
+    pauses = [f"at {400 * number}ms pause ticker for {600 if number == 77 else 1}ms" for number in range(1, 600)]
+    Path(folder, "ticker.scn").write_text("\n".join(["protocol ticker.c", "nodes 1 ticker", *pauses, "run for 255s"]))
+    causes, screen = report(folder, "ticker.scn")
+    check("--effort" in causes["command"], "the usual effort was enough, so the runs have to be longer")
     check(any(fault["is_cause"] for fault in causes["faults"]), causes["sentence"])
     check_command(folder, causes, screen)
 
@@ -121,18 +141,18 @@ def test_known_steps(folder):
 
 
 def test_stale_snapshot(folder):
-    _, screen = report(folder, "chaos", "--flaw", "zk-1549", "--seed", "900006")
+    _, screen = report(folder, f"{SHRUNK}/zk-1549.scn")
     check(all(words in screen for words in ("clients could lose a write", "wrote snapshot", "acknowledged NEWLEADER")), screen)
 
 
 def test_step_of_state(folder):
-    _, screen = report(folder, "chaos", "--flaw", "zk-2355", "--seed", "900001")
+    _, screen = report(folder, f"{SHRUNK}/zk-2355.scn")
     check("It has zxid 0x100000002" in screen, screen)
 
 
 def test_late_step(folder):
     """An append that is microseconds late explains nothing, but the ACK that then comes first does."""
-    _, screen = report(folder, "chaos", "--flaw", "zk-4685", "--seed", "900001")
+    _, screen = report(folder, f"{SHRUNK}/zk-4685.scn")
     check("It sends ACK zxid=0x200000001" in screen, screen)
 
 
