@@ -1,6 +1,8 @@
 #!/usr/bin/python3
 """tests/java/findings.py ZKSIM: wrong Java programs and tests are findings, and right ones are none."""
 import contextlib
+import functools
+import json
 import os
 import sqlite3
 import sys
@@ -11,13 +13,30 @@ from harness import TOP, check, run_tests
 from java import CASES, LIBRARIES, compile_java, scenario
 from programs import FOLDER, call, has
 
+GO_ON = "mutex logs", "latch knows", "selector logs", "apache logs", "semaphore knows"
+STOP_OR_SHARE = ("mutex stops", "semaphore stops", "selector stops", "apache stops", "latch logs", "reader logs",
+                 "mutex apart")
 
-def holders(status, *kinds, **others):
+
+def runs_of(status, *names):
+    """Scenarios with the same programs share a JVM."""
+    lines = call(status, "sweep", *names, "--seeds=1..1", "-j1", "--format=json").splitlines()
+    return [json.loads(line) for line in lines[:len(names)]]
+
+
+def on_holders(run):
+    return next(row for row in run["verdicts"] + run.get("rules", []) if "inspect holders" in row.values())
+
+
+@functools.cache
+def holders():
     """A kind is a recipe and a reaction.  Its first copy loses its session."""
-    names = {kind: kind.replace(" ", "_")[:16] for kind in kinds}
-    scenario({**{f"2 as {name}": "Holders " + kind for kind, name in names.items()}, **others}, "inspect",
-             *(f"at 4s isolate {name}-1 for 12s" for name in names.values()), seconds=25)
-    return call(status, "run", "app.scn", "--verbose")
+    kinds = GO_ON + STOP_OR_SHARE
+    for kind in kinds:
+        scenario({"2 as holder": "Holders"}, f'znode /kind "{kind}"', "inspect", "at 4s isolate holder-1 for 12s",
+                 seconds=25)
+        (FOLDER / "app.scn").rename(FOLDER / f"{kind}.scn")
+    return dict(zip(kinds, runs_of(1, *(f"{kind}.scn" for kind in kinds))))
 
 
 def ends_of_copies():
@@ -33,20 +52,23 @@ def test_mistakes():
               "throwsInAWatcher": "NullPointerException: ", "throwsInACache": "IllegalStateException: listens",
               "exitsWithAnError": "Cases exits with status 3: gives up",
               "takesLocksInTwoOrders": "deadlock: main waits for other, which waits for it (Mistakes.java:"}
-    scenario({name[:16]: "Cases Mistakes." + name for name in [*wanted, "handlesItsException"]}, seconds=10)
+    cases = ["Mistakes." + name for name in [*wanted, "handlesItsException"]]
+    scenario({f"{len(cases)} as app": "-Dapart Cases " + " ".join(cases)}, seconds=10)
     ends = has(ends_of_copies(), *wanted.values())
     check("expected" not in ends, "the program's handler is ignored")
 
 
 def test_holders_that_go_on():
-    for kind in "mutex logs", "latch knows", "selector logs", "apache logs", "semaphore knows":
-        has(holders(1, kind), "inspect holders is violated")
+    for run in map(holders().get, GO_ON):
+        check(not run["as_expected"] and on_holders(run)["verdict"] == "violated", run)
 
 
 def test_holders_that_stop_or_share():
-    text = holders(0, "mutex stops", "semaphore stops", "selector stops", "apache stops", "latch logs", "reader logs", "mutex apart",
-                   **{"2 as locks": "TwoLocks"})
-    check("inspect holders holds 34" in " ".join(text.split()), text)
+    scenario({"2 as locks": "TwoLocks"}, "inspect", seconds=25)
+    runs = [*map(holders().get, STOP_OR_SHARE), *runs_of(0, "app.scn")]
+    for run in runs:
+        check(run["as_expected"] and on_holders(run)["verdict"] == "holds", run)
+    check(sum(on_holders(run)["checked"] for run in runs) == 34, [on_holders(run) for run in runs])
 
 
 def test_work_and_watches_that_must_last():

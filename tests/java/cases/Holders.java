@@ -1,6 +1,7 @@
 import java.io.Closeable;
 import java.io.FileWriter;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
@@ -13,9 +14,10 @@ import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
 import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryForever;
+import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.recipes.leader.LeaderElectionSupport;
 
-/** Takes the recipe of its first argument, and meets a lost connection as the second says. Copy 1 comes first. */
+/** The znode /kind names a recipe, and how it meets a lost connection. Copy 1 comes first. */
 final class Holders {
     private static volatile boolean isWell = true;
 
@@ -23,19 +25,27 @@ final class Holders {
 
     public static void main(String[] arguments) throws Exception {
         String name = System.getenv("ZKSIM_NODE");
+        String[] kind = readKind();
         Thread.sleep(name.endsWith("-1") ? 0 : 1000);
         CuratorFramework client = CuratorFrameworkFactory.builder().connectString("zk:2181").sessionTimeoutMs(6000)
-            .namespace(arguments[1].startsWith("apart") ? name : name.substring(0, name.indexOf('-')))
+            .namespace(kind[1].startsWith("apart") ? name : name.substring(0, name.indexOf('-')))
             .retryPolicy(new RetryForever(500)).build();
         client.getConnectionStateListenable().addListener((same, state) -> {
             System.out.println("the state is " + state);
-            if (!state.isConnected() && arguments[1].matches("stops|knows")) {
+            if (!state.isConnected() && kind[1].matches("stops|knows")) {
                 isWell = false;
             }
         });
         client.start();
-        hold(client, arguments[0], "knows".equals(arguments[1]));
+        hold(client, kind[0], "knows".equals(kind[1]));
         Thread.currentThread().join();
+    }
+
+    /** With arguments, each kind would need its own JVM or class loader, which takes seconds. */
+    private static String[] readKind() throws Exception {
+        try (ZooKeeper handle = new ZooKeeper("zk:2181", 6000, event -> { })) {
+            return new String(handle.getData("/kind", false, null), StandardCharsets.UTF_8).split(" ");
+        }
     }
 
     private static void hold(CuratorFramework client, String recipe, boolean goesOn) throws Exception {
