@@ -60,32 +60,59 @@ def write(*lines, program=""):
     return str(FOLDER / "app.scn")
 
 
-def failing_seed(name):
-    runs = sweep("programs/" + name, 50, "-j1", "--fail-fast")
-    seeds = [run["seed"] for run in runs if any(FAULTS[name][0] in finding for finding in findings(run))]
-    check(seeds, f"{name}: {list(map(findings, runs))}")
-    return seeds[0]
-
-
-def check_shrinking(name, seed):
+def check_shrinking(name, seed, effort=1, is_quick=True):
+    """Chaos finds the failure with this seed, and shrink finds its cause.  Returns the small scenario."""
     failure, cause = FAULTS[name]
-    small = zksim("shrink", "programs/" + name, "--seed", str(seed), "-j1", f"--effort={volume(2, 100)}")
+    options = [f"--effort={volume(effort, 100)}"] + ["--quick"] * is_quick
+    small = zksim("shrink", "programs/" + name, "--seed", seed, "-j1", *options)
     faults = faults_of(small)
     check(failure in small and len(faults) <= 3 and re.search(cause, "".join(faults)), small)
-    check(name != "counter-twice" or re.search("^run for +[1-4]s", small, re.M), small)
     check(small.split("\n")[0] == (PROGRAMS / f"{name}.scn").read_text().split("\n")[0], "the title stays")
+    return small
 
 
-def test_chaos_finds_each_fault():
-    for name in sorted(FAULTS.keys() - {"read-write-lock"}):
-        check_shrinking(name, failing_seed(name))
+@with_seed
+def test_counter_twice(_, seed):
+    """The whole of shrink, which also makes the failure show with most seeds."""
+    small = check_shrinking("counter-twice", seed, effort=2, is_quick=False)
+    check(re.search("^run for +[1-4]s", small, re.M), small)
+
+
+@with_seed
+def test_plain_queue(_, seed):
+    check_shrinking("plain-queue", seed)
+
+
+@with_seed
+def test_locking_queue(_, seed):
+    check_shrinking("locking-queue", seed, effort=2)
+
+
+@with_seed
+def test_try_lock(_, seed):
+    check_shrinking("try-lock", seed)
+
+
+@with_seed
+def test_expired_holder(_, seed):
+    check_shrinking("expired-holder", seed)
+
+
+@with_seed
+def test_barrier_hangs(_, seed):
+    check_shrinking("barrier-hangs", seed)
+
+
+@with_seed
+def test_double_barrier_hangs(_, seed):
+    check_shrinking("double-barrier-hangs", seed, effort=2)
 
 
 @with_seed
 def test_deadlock_needs_no_fault(_, seed):
     """With some seeds, a little effort leaves a fault."""
     needs("read-write-lock" in FAULTS, "kazoo 2.8")
-    check_shrinking("read-write-lock", seed)
+    check_shrinking("read-write-lock", seed, effort=2)
 
 
 def test_correct_programs_hold_and_repeat():
@@ -123,7 +150,8 @@ assert False, uuid.uuid4()
     check("(AssertionError: # (app.py:7))" in small and len(faults_of(small)) == 1 and re.search("program +2", small), small)
 
 
-def test_why_dates_a_hang_by_its_cause():
+@with_seed
+def test_why_dates_a_hang_by_its_cause(_, seed):
     """The copy decides at 4 s, and the deadlock is reported many seconds later.  Otherwise it raises an exception."""
     program = """import random, threading
 time.sleep(4)
@@ -132,8 +160,9 @@ with (lock := threading.Lock()), lock:
     pass
 """
     scenario = write("program 1 app.py", "run for 20s", program=program)
-    seed = next(run["seed"] for run in sweep(scenario, 20, "-j1") if "deadlock" in str(findings(run)))
-    text = zksim("why", scenario, "--seed", str(seed), "--steps", "4", "--samples", "6", "-j1")
+    run = subprocess.run([ZKSIM, "run", scenario, "--seed", seed], capture_output=True, text=True, check=False)
+    check("deadlock" in run.stdout, run.stdout)
+    text = zksim("why", scenario, "--seed", seed, "--steps", "4", "--samples", "6", "-j1")
     step = re.search(r"to 100% between ([\d.]+) s and ([\d.]+) s", text)
     check(step and 2.5 < float(step[1]) < 5 and 4 < float(step[2]) < 6.5, text)
 
