@@ -8,7 +8,7 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
 from harness import TOP, ZKSIM, check, run_tests
-from programs import FOLDER, call, has, write
+from programs import FOLDER, call, first_finding, has, write
 
 sys.path.insert(0, TOP + "/sim/live/python")
 import zksim
@@ -70,7 +70,8 @@ def test_any_argument_arrives():
     chance = random.Random(1)
     arguments = ["-j4", "--", "", "choose", "a|b"] + ["".join(chance.choices("a #'\"\\$|=é*-", k=chance.randrange(6))) for _ in range(25)]
     write(f"assert sys.argv[1:] == {arguments!r}, sys.argv")
-    has(call(0, "try", "--seeds=1..1", "--copies=1", "--faults=reset", "app.py", "--", *arguments), "1 run, 0 not as expected")
+    has(call(0, "try", "--seeds=1..1", "--copies=1", "--faults=reset", "-j1", "app.py", "--", *arguments),
+        "1 run, 0 not as expected")
     has(call(2, "try", "app.py", "a\nb"), "line break")
 
 
@@ -84,7 +85,7 @@ def test_try_keeps_the_folder():
 def test_short_program():
     write("counter = zk.Counter(f'/{me}'); counter += 1; assert counter.post_value == 1", "chaos kinds=lose-answer 1s..9s", "quiet from 9s")
     has(call(0, "run", "app.scn"), "NOT CHECKED", "ended before chaos began")
-    has(call(1, "try", "app.py", "--faults=lose-answer", "--seeds=1..5"), "assert counter.post_value == 1")
+    has(first_finding("app.py", "--copies=1", "--faults=lose-answer", "--seeds=1..5"), "assert counter.post_value == 1")
 
 
 def test_from_python():
@@ -92,9 +93,9 @@ def test_from_python():
     out = FOLDER / "out"
     for name in ("counter.py", "counter_fixed.py"):
         shutil.copy(f"{TOP}/scenarios/programs/{name}", FOLDER)
-    has(zksim.try_program(FOLDER / "counter_fixed.py", seeds=4, output=out), "4 runs, 0 not as expected")
+    has(zksim.try_program(FOLDER / "counter_fixed.py", copies=1, seeds=4, output=out), "4 runs, 0 not as expected")
     try:
-        story = zksim.try_program(FOLDER / "counter.py", seeds=5, output=out)
+        story = zksim.try_program(FOLDER / "counter.py", copies=1, seeds=5, faults="lose-answer", output=out)
     except zksim.PromiseBroken as error:
         story = str(error)
     has(story, "Seed ", "needs 1 fault.", "counter += 1", "a job was counted twice (counter.py:")
@@ -123,10 +124,12 @@ def test_guard():
         subprocess.run(["git", *command.split()], cwd=FOLDER, check=True)
     with open(FOLDER / "tools/app.py", "a") as file:
         file.write("assert me == 9\n")
-    has(call(1, "guard", "app.scn", "--revision=HEAD", "--time=60s", "--only=scenarios", XDG_CACHE_HOME=str(FOLDER / "cache")),
+    has(call(1, "guard", "app.scn", "--revision=HEAD", "--cpu=10min", "--only=scenarios", "--no-shrink", "-j1",
+             XDG_CACHE_HOME=str(FOLDER / "cache")),  # the first failure ends it
         "no-crash", "assert me == 9", "The base does not fail in this way")
     base = next(path for path in (FOLDER / "cache/zksim/revisions").iterdir() if path.is_dir())
-    has(call(1, "compare", "app.scn", "--base-protocol", base, "--seeds=1..2", "--same"), "Base: as expected. New: violates no-crash")
+    has(call(1, "compare", "app.scn", "--base-protocol", base, "--seeds=1..2", "--same", "-j1"),
+        "Base: as expected. New: violates no-crash")
 
 
 run_tests(globals())
