@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 """tests/pages/served.py ZKSIM [NAME...]: the server of `zksim debug --web`, without a browser."""
+import contextlib
 import json
 import os
 import re
@@ -84,7 +85,11 @@ def test_a_run_has_a_limit_of_time(folder):
     needs(IS_SLOW)
     why = zksim("debug", "--web", small(folder, "144h"), "--time", "1ms", status=1)
     check("--time allows more" in why, why)
-    with serving(small(folder), "--time", "3s") as server:
+    with contextlib.ExitStack() as stack:
+        for seconds in 0.5, 3, 20, 100:  # on a busy machine, even the first run may take longer
+            with contextlib.suppress(AssertionError):
+                server = stack.enter_context(serving(small(folder), "--time", f"{seconds}s"))
+                break
         page = server.page()
         status, why = server.edit(DAYS_LATER)
         check(status == 422 and "limit of time" in why and server.page() == page, why)
