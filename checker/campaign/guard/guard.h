@@ -182,6 +182,7 @@ struct guard {
     double cpu_at_start;   /* A program inherits the CPU time of the script that executes it. */
     double cpu_of_workers; /* getrusage() does not count those that still run. */
     double cpu_of_cut;     /* Nor does it count the children of a job that was killed. */
+    bool counts_runs;      /* Each run of a jar costs a second, and all else nothing.  Only tests ask for that. */
     GArray *unfinished;    /* struct guard_unfinished: the runs that the budget has cut */
     bool may_hang;         /* One of them took unusually long. */
 
@@ -215,7 +216,8 @@ static inline bool guard_wants(const struct guard *guard, enum guard_part part)
 
 static inline double guard_cpu_seconds(const struct guard *guard)
 {
-    return budget_cpu_seconds_so_far() - guard->cpu_at_start + guard->cpu_of_workers + guard->cpu_of_cut;
+    double own = guard->counts_runs ? 0 : budget_cpu_seconds_so_far() - guard->cpu_at_start;
+    return own + guard->cpu_of_workers + guard->cpu_of_cut;
 }
 
 static inline int64_t guard_left_us(const struct guard *guard)

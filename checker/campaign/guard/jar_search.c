@@ -300,6 +300,9 @@ static enum campaign_verdict take(void *self, const struct campaign_task *head, 
         return CAMPAIGN_NO_RESULT;
     }
     struct jar_runs runs = jar_runs_read(guard->jars, task, result->answer);
+    if (guard->counts_runs) {
+        runs.cpu_seconds = task->sides == BOTH_SIDES ? SIDE_COUNT : 1;
+    }
     guard->cpu_of_workers += runs.cpu_seconds;
     take_runs(search, task, &runs);
     jar_runs_clear(&runs);
@@ -368,9 +371,12 @@ void guard_search_jars(struct guard *guard, int64_t reserve_us)
                                              .work = work,
                                              .take = take,
                                              .progress = show_progress}};
+    /* Measured time chooses the runs, so tests need this to get the same search on each machine. */
+    guard->counts_runs = guard->counts_cpu && g_getenv("ZKSIM_TEST_COUNTS_RUNS") != NULL;
     double before = guard_cpu_seconds(guard);
     guard->jars->next_fresh = guard->seed + FRESH_SEEDS;
     campaign_run(&search.campaign);
+    guard->counts_runs = false;
     guard->cpu_of_workers = 0;
     if (guard_left_us(guard) <= reserve_us) {
         double seconds = campaign_seconds(&search.campaign);
