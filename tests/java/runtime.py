@@ -2,6 +2,7 @@
 """tests/java/runtime.py ZKSIM: correct Java passes with equal digests, what is not simulated is refused, and bad input gets one line."""
 import contextlib
 import ctypes
+import json
 import os
 import re
 import shutil
@@ -47,12 +48,13 @@ def test_correct_programs():
     names = ["Concurrency", "State", "Storage", "Sockets"]
     programs = {f"2 as {name}": f"'-Dgiven=a b' -Dreal={real} Cases " + " ".join(cases_of(name)) for name in names}
     scenario(programs, "at 15s crash State-1 for 1s", "set readOnlyMode 1", class_path=LIBRARIES, seconds=30)
-    call(0, "run", "app.scn", "--history=app.db")
+    fresh = [digest("run", "app.scn", f"--seed={seed}", "--history=app.db") for seed in range(2, volume(2, 3) + 1)]
     with contextlib.closing(sqlite3.connect(FOLDER / "app.db")) as history:
         passed = history.execute("SELECT count(*) FROM v_observations WHERE observation = 'passes'").fetchone()[0]
     check(passed == sum(2 * len(cases_of(name)) for name in names) + len(cases_of("State")), f"{passed} cases have passed")
-    sweep = "sweep", "app.scn", f"--seeds=1..{volume(2, 3)}"
-    check(digest(*sweep, "-j1") == digest(*sweep, "-j2"), "the digests differ")
+    # Each of those runs had a new JVM.  Here they follow others in one.
+    lines = call(0, "sweep", "app.scn", f"--seeds=1..{len(fresh) + 1}", "-j1", "--format=json").splitlines()
+    check([json.loads(line)["digest"] for line in lines[1:len(fresh) + 1]] == fresh, "the digests differ")
     check([path.name for path in (FOLDER / "tree").rglob("*")] == ["real", "file"], "a copy has changed the real disk")
 
 
