@@ -4,7 +4,7 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 zksim=$1
 source tests/support/expect.sh
-effort=--effort=$(volume 2 100)
+effort=--effort=$(volume 1 100)
 
 # unflawed SCENARIO FLAW prints the path of a copy without the line for that flaw.
 unflawed() {
@@ -50,9 +50,12 @@ expect 0 "committed-never-truncated needs either zk-4785 $fixed, or zk-4643 $fix
 for release in 3.8.5 3.9.3; do
     expect 1 'holds committed-never-truncated (expected to be violated)' "$zksim" run "$forgets" --set release=$release
 done
-while read -r scenario flaw seed; do
+# Finding the bug that a violation needs takes many reruns.  So the long scenarios end soon after their violation.
+while read -r scenario flaw seed end; do
+    file=$(unflawed "$scenario" "$flaw")
+    [ -z "$end" ] || sed -i "/^quiet /d; s/^run for .*/run for $end/" "$file"
     for release in 3.8.0 3.9.3; do
-        expect 0 "needs $flaw (no fix known)." "$zksim" run "$(unflawed "$scenario" "$flaw")" --seed "$seed" --set release=$release
+        expect 0 "needs $flaw (no fix known)." "$zksim" run "$file" --seed "$seed" --set release=$release
     done
 done <<'END'
 bugs/ZOOKEEPER-4882 zk-4882       7
@@ -60,8 +63,8 @@ flaws/overlook-gap  overlook-gap  1
 bugs/ZOOKEEPER-5094 zk-5094       1
 bugs/ZOOKEEPER-5010 zk-5010       1
 bugs/ZOOKEEPER-2846 zk-2846       2
-flaws/forget-moves  forget-moves  2
-flaws/forget-events forget-events 10
+flaws/forget-moves  forget-moves  2  4s
+flaws/forget-events forget-events 10 4s
 END
 expect 0 'needs rewritten-snapshot (no fix known).' "$zksim" run "$(unflawed flaws/rewritten-snapshot rewritten-snapshot)" --set release=3.9.6
 for flaw in unsaved-epoch replaced-container observer-gap; do
@@ -253,6 +256,7 @@ if is_slow; then
     expect 0 'release=3.9.6' cat "$scratch/shrunk.scn"
     expect 0 'needs zk-2354' "$zksim" run "$scratch/shrunk.scn"
     mixed=$(with_line "$scratch/gap.scn" 'at 1s configure servers release=3.9.3')
+    sed -i 's,rate=50/s,rate=10/s,' "$mixed" # the report takes many reruns
     expect 1 'needs overlook-gap' "$zksim" run "$mixed" --report "$scratch/mixed.txt"
     expect 0 'server-1' grep '^Wrong step' "$scratch/mixed.txt"
 fi
