@@ -5,6 +5,7 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 zksim=$(realpath "$1")
 source tests/support/expect.sh
+source tests/support/short_labs.sh
 labs=$PWD/scenarios/labs
 mkdir -p "$scratch"/{lab/start,class/ann,bin}
 cp tests/data/programs/graded.py "$scratch/class/ann"
@@ -102,16 +103,29 @@ if is_slow; then
     expect 1 'scenario proc' "$zksim" lab check class/ann --lab lab --test files
 
     make_lab loops logs
-    # Only the first copy is waited for, so the time is enough.
-    sed -i 's/^program 2/program 4/; /^at/d' lab/loops.scn
-    expect 0 "probably in an endless loop (graded.py:$(sed -n '/while DOES/=' class/ann/graded.py), in <module>)" grade --time 12s
+    # Only the first copy is waited for, which takes 10 s.  One more second for each of the others would be too much.
+    sed -i 's/^program 2/program 16/; /^at/d' lab/loops.scn
+    expect 0 "probably in an endless loop (graded.py:$(sed -n '/while DOES/=' class/ann/graded.py), in <module>)" grade --time 20s
     expect 0 'logs: not run' cat grades/ann.txt
-    expect 0 'has used up its 3 s of CPU time' grade --time 3s
+    expect 0 'has used up its 1 s of CPU time' grade --time 1s
     expect 0 'more than 6 s of CPU time in all' grade --total-time 6s # with the interpreter that was killed
 
+    # The solutions get all points in the sandbox, and a class may mix their labs with one in C.
+    copy_short_labs "$labs" short
     mkdir mixed
-    for number in 1 10 11; do cp -r "$labs/$number"-*/solution "mixed/student-$number"; done
+    cp -r "$labs"/1-*/solution mixed/student-1
+    for number in 10 11; do
+        mkdir "solved-$number"
+        cp -r "$labs/$number"-*/solution "solved-$number/ann"
+        expect_status 0 "$zksim" lab grade "solved-$number" --lab short/"$number"-* --out "marks-$number"
+        expect 0 '"ann",100,100,' cat "marks-$number/grades.csv"
+        cp -r "$labs/$number"-*/start "mixed/student-$number"
+    done
     expect_status 0 "$zksim" lab grade mixed --out marks
-    expect_status 0 test "$(grep -c ',100,100,' marks/grades.csv)" = 3
+    expect 0 '"student-1",100,100,' cat marks/grades.csv
+    for number in 10 11; do
+        expect_status 0 grep -E "^\"student-$number\",0,100,.*,$number," marks/grades.csv
+        expect 0 'fails with seed 1' cat "marks/student-$number.txt"
+    done
 fi
 conclude lab_kazoo
