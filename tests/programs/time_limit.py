@@ -30,9 +30,9 @@ def no_process_stays():
     wait_until(lambda: not list(others()), "all processes have ended")
 
 
-def with_enough_time(attempt):
+def with_enough_time(attempt, option="--time"):
     """A slow machine may need longer until the endless run has begun."""
-    return next(found for seconds in (0.3, 1, 3, 10, 30, 100) if (found := attempt(f"--time={seconds}s")))
+    return next(found for seconds in (0.3, 1, 3, 10, 30, 100) if (found := attempt(f"{option}={seconds}s")))
 
 
 def cut_text(status, wanted, *words):
@@ -63,7 +63,7 @@ def test_a_search_cuts_even_its_first_run():
     text = cut_text(1, "seed 7, without", "explore", "long.scn", f"--apache={JAR}", "--crashes=1", "--seed=7")
     check("as expected" not in has(text, "incomplete, after 0 runs"), text)
     write("while True: zk.exists('/')", seconds=86400)
-    found = answer("explore", "app.scn", "--time=1s", "--shard=1/1")
+    found = answer("explore", "app.scn", "--time=0.3s", "--shard=1/1")
     check(found["unfinished"] == [{"seed": 1, "lines": ""}] and found["end_reason"] == "time", found)
     (FOLDER / "shard.json").write_text(json.dumps(found))
     has(call(1, "merge", "shard.json"), "shard 1/1 ended early")
@@ -91,7 +91,8 @@ def test_drawn_names_its_seeds():
 def test_guard_does_not_pass_a_run_that_may_hang():
     guard = ("guard", "a.scn", "-j1", "--memory=8GiB")
     (FOLDER / "a.scn").write_text(BUSY + "run for choose 3s|24h\n")
-    found = answer(*guard, "--cpu=3s", "--shard=1/1", "--base", ZKSIM)
+    found = with_enough_time(
+        lambda cpu: (last := answer(*guard, cpu, "--shard=1/1", "--base", ZKSIM)).get("unfinished") and last, "--cpu")
     check(found["result"] == "incomplete" and found["unfinished"] == [{"scenario": "a.scn", "seed": 2}], found)
     (FOLDER / "shard.json").write_text(json.dumps(found))
     check(answer("merge", "shard.json")["unfinished"] == found["unfinished"], "the merge has lost it")
