@@ -14,6 +14,7 @@
 
 #define FLAW_SEEDS 10 /* within so many a flaw has to be caught */
 #define OTHER_POLICY_SEEDS 1000
+#define SAMPLE_STRIDE 5
 
 static const char *guarantees[GUARANTEE_COUNT + 1];
 
@@ -60,7 +61,7 @@ static GPtrArray *names_in(const char *folder)
 /* The quick tier runs a sample of each folder. */
 static guint stride(void)
 {
-    return tier_is_slow() ? 1 : 5;
+    return tier_is_slow() ? 1 : SAMPLE_STRIDE;
 }
 
 /* Scenarios with a crowd of clients take seconds each, and cli/library.sh runs them with another seed. */
@@ -152,7 +153,8 @@ static void all_are_as_they_expect(const char *folder, guint least)
 {
     GPtrArray *names = names_in(folder);
     CHECK(names->len >= least);
-    for (guint i = 0; i < names->len; i += stride()) {
+    /* In CI, cli/library.sh runs each of them, so a sample is enough for this second seed. */
+    for (guint i = 0; i < names->len; i += tier_is_slowest() ? 1 : SAMPLE_STRIDE) {
         char *path = g_strdup_printf("%s/%s", folder, (const char *)names->pdata[i]);
         if (tier_is_slowest() || !is_long(path)) {
             bool passed = passes(path, 42);
