@@ -102,10 +102,10 @@ static void repeats(const char *text, uint64_t seed, bool to_the_digest)
 
 static void a_plan_of_chaos_repeats_the_run(void)
 {
-    for (uint64_t seed = 1; seed <= (tier_is_slowest() ? 60U : 15U); seed++) {
+    for (uint64_t seed = 1; seed <= (tier_is_slowest() ? 60U : 5U); seed++) {
         repeats("workload mixed rate=140/s\nchaos 2s..20s\nquiet from 20s\nrun for 24s\n", seed, true);
     }
-    for (uint64_t seed = 1; seed <= 8; seed++) {
+    for (uint64_t seed = 1; seed <= (tier_is_slowest() ? 8U : 3U); seed++) {
         repeats("workload mixed\nchaos races=100% 0s..10s\nquiet from 10s\nrun for 12s\n", seed, true);
         repeats("workload mixed\nchaos runs=lean 0s..20s\nquiet from 20s\nrun for 22s\n", seed, true);
         repeats("workload mixed\nchaos runs=dense 0s..20s\nquiet from 20s\nrun for 22s\n", seed, true);
