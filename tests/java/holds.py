@@ -8,7 +8,7 @@ import sqlite3
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import check, run_tests
+from harness import check, run_tests, volume
 from programs import FOLDER, call, has
 from server_jar import JAR, edited
 
@@ -36,7 +36,7 @@ def test_a_race_shows_only_with_a_hold():
                          "at 0s hold servers DataTree.getData 50ms", "expect violated fifo-client-order",
                          name="overtaken.scn")
     call(0, "sweep", scenario(*RACE), scenario(*RACE, HOLD, "expect violated no-lost-watch", name="held.scn"),
-         overtaken, planted(), "--seeds=1..3", "-j1")
+         overtaken, planted(), f"--seeds=1..{volume(1, 3)}", "-j1")
 
 
 def test_a_stall_that_outlasts_a_hold_is_found():
@@ -137,7 +137,8 @@ def test_the_scenarios_of_known_bugs():
     bugs = ("late-apply", "late-proposal", "nothing-to-truncate", "closed-snapshot", "uncommitted-config",
             "observer-gap", "dropped-request", "answer-after-move", "closing-connection", "returned-session",
             "stopped-master", "partial-trunc")
-    text = call(1, "sweep", *bugs, "--seeds=1..2", "-j1", APACHE, "--set=accept=zk-4643,truncate-unapplied")
+    text = call(1, "sweep", *bugs, f"--seeds=1..{volume(1, 2)}", "-j1", APACHE,
+                "--set=accept=zk-4643,truncate-unapplied")
     has(text, "No failure is new", *(f"known bug {bug}: " for bug in bugs))
 
 

@@ -5,7 +5,7 @@ import re
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import TOP, check, run_tests
+from harness import TOP, check, run_tests, volume
 from programs import FOLDER, call, has
 from server_jar import JAR, edited
 
@@ -39,7 +39,7 @@ def test_purges_and_snaps():
                  "ZKDatabase.deserializeSnapshot skips deserializeSnapshot")
     name = scenario("purge.scn", *ALONE, "workload register rate=500/s read=0%", "every 500ms crash server 1 for 10ms",
                     "at 0s hold servers DataTree.setData 5ms", "run for 900ms")
-    has(call(1, "sweep", name, jar, "--seeds=1..3", "-j1"), "bad-restore (missing log)")
+    has(call(1, "sweep", name, jar, f"--seeds=1..{volume(1, 3)}", "-j1"), "bad-restore (missing log)")
     name = scenario("snap.scn", "servers 3", "clients 1", "set snapshotSizeFactor -1", "script client 1: create /a",
                     "at 100ms crash server 1 for 2s", "run for 3s")
     has(call(1, "run", name, jar), "A server sent a snapshot that does not give its own state")
@@ -63,8 +63,8 @@ def test_a_fuzzy_snap_is_no_wrong_tree():
 def test_known_bugs():
     bugs = ("fuzzy-acl", "fuzzy-digest", "truncate-unapplied")
     names = (*bugs[:2], "slow-apply")
-    text = call(1, "sweep", *(f"{HELD}/{name}.scn" for name in names), "--seeds=1..2", "-j1", f"--apache={JAR}",
-                "--set=accept=zk-4643")
+    text = call(1, "sweep", *(f"{HELD}/{name}.scn" for name in names), f"--seeds=1..{volume(1, 2)}", "-j1",
+                f"--apache={JAR}", "--set=accept=zk-4643")
     has(text, *(f"known bug {bug}: " for bug in bugs))
     check("new failure" not in text, text)
 
