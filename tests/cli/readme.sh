@@ -41,7 +41,8 @@ play() {
     local line block=none query='' picture='' command='' shown='' saved='' folder=$scratch/here
     while IFS= read -r line; do
         if [[ -n $command && ($line == '$ '* || $line == '```') ]]; then
-            run "$command" | tests/support/excerpt.py "$shown"
+            # Guard spends all of a budget in which it finds nothing, and the page shows nothing of that search.
+            run "${command/%guard BUDGET=10/guard BUDGET=$(volume 1 10)}" | tests/support/excerpt.py "$shown"
             [[ $command != 'cd '* ]] || folder+=/${command#cd }
             command=''
         fi
