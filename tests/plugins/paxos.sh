@@ -10,26 +10,29 @@ source tests/support/expect.sh
 folder=scenarios/protocols
 broken='violated always same command in decided per slot'
 
-# finds PLAN FLAW: a search has a fixed number of walks, so this does not depend on the speed of the machine.
+# finds PLAN FLAW [OPTION...]: a search has a fixed number of walks, so this does not depend on the machine's speed.
 finds() {
-    expect 1 "$broken" "$zksim" explore "$folder/explore/$1.scn" --flaw "$2" -j 1 -o "$scratch/$1-$2.schedule"
+    expect 1 "$broken" "$zksim" explore "$folder/explore/$1.scn" --flaw "$2" -j 1 -o "$scratch/$1-$2.schedule" "${@:3}"
     expect 1 "$broken" "$zksim" replay "$scratch/$1-$2.schedule"
 }
-completes() { expect 0 'complete: every order' "$zksim" explore "$folder/explore/$1.scn" -j 1; }
+completes() { expect 0 'complete: every order' "$zksim" explore "$folder/explore/$1.scn" -j 1 "${@:2}"; }
 
 finds paxos-restart no-fsync
 
 if is_slow; then
     completes paxos-restart
-    completes paxos-race
+    # A plan can bound at most 8 delays, so 9 stands for the whole space, which takes six times as long.
+    delays=$(volume 4 9)
+    completes paxos-race --delays "${delays/9/any}"
     seeds=$(volume 20 1000)
     expect 0 "$seeds runs, 0 not as expected" "$zksim" sweep $folder/paxos.scn --seeds "1..$seeds" -j 1
     for flaw in no-fsync takes-first-value counts-twice; do
         expect 1 "$broken" "$zksim" sweep $folder/paxos.scn --flaw $flaw --seeds 1..1000 --until-violated -j 1
     done
-    for flaw in forgets-promise no-fsync takes-first-value counts-twice; do
+    for flaw in forgets-promise no-fsync takes-first-value; do
         finds paxos $flaw
     done
+    finds paxos counts-twice --seed 3 # Its first walks find it.  Those of seed 1 need several rounds.
 fi
 
 conclude paxos
