@@ -35,6 +35,7 @@ fi
 
 # The library's variables and memory are the node's own: what is explored, restored and done again ends in the same states.
 sed "s,^protocol .*,protocol $PWD/$folder/libraft.c,; /disk-failures/d; /^expect/d" $folder/explore/failed-write.scn > "$scratch/whole.scn"
+sed -i "s/timeouts 4/timeouts $(volume 3 4)/" "$scratch/whole.scn"
 explored() { "$zksim" explore "$scratch/whole.scn" "$@" | sed -n 's/^  states  *\([0-9]* distinct\).*/\1/p'; }
 states=$(explored)
 for way in --run-every-step -j2; do
@@ -42,7 +43,11 @@ for way in --run-every-step -j2; do
 done
 
 # One run, whatever compiles the adapter, wherever the stack lies, recorded or not.
-digest() { "$zksim" run $folder/libraft.scn --seed 3 "$@" | sed -n 's/^digest //p'; }
+# Recording the library's traces takes ten times as long as the run, so that is shorter in CI.
+faults=$(volume 15 60)
+sed "s,^protocol .*,protocol $PWD/$folder/libraft.c,; s/60s/${faults}s/; s/75s/$((faults + 15))s/" $folder/libraft.scn \
+    > "$scratch/same.scn"
+digest() { "$zksim" run "$scratch/same.scn" --seed 3 "$@" | sed -n 's/^digest //p'; }
 want=$(digest)
 for variables in CFLAGS=-O0 CC=clang "LONG=$(printf '%05000d' 7)"; do
     [ "$(export "${variables?}"; digest --record messages)" = "${want:-none}" ] || failed "another digest with ${variables:0:20}"
