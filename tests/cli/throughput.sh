@@ -15,10 +15,16 @@ near() {
 }
 near 3 100 87000 "every server's processor"
 near 3 0 21000 "the leader's processor"
-if is_slow; then
-    near 9 100 296000 "every server's processor"
-    near 13 0 8000 "the leader's network card"
-fi
+
+# Larger ensembles take seconds each.  readme.sh makes sure that the command prints the manual's table, so that is read.
+# near_in_manual SERVERS READS PUBLISHED FULL
+near_in_manual() {
+    # shellcheck disable=SC2016 # the fields of awk
+    expect 0 "%   $4" awk -v servers="$1" -v reads="$2%" -v published="$3" \
+        '$1 == servers && $2 == reads && $3 / published > 0.85 && $3 / published < 1.15' docs/results/throughput.md
+}
+near_in_manual 9 100 296000 "every server's processor"
+near_in_manual 13 0 8000 "the leader's network card"
 
 # With half the processor time a request, twice the requests.
 expect 0 '"requests_per_second": ' "$zksim" throughput --servers 3 --reads 100 --set requestTime=15us --format json
