@@ -186,7 +186,8 @@ def test_the_scenarios_for_kafka_are_valid():
 
 def try_once(status, source, *options):
     write(source)
-    return call(status, "try", "app.py", "--seeds=1..1", "--faults=pause", "--with=run for 5s", "-j1", *options)
+    return call(status, "try", "app.py", "--seeds=1..1", "--faults=pause", "--with=run for 5s", "-j1",
+                "--diagnosis=none", *options)
 
 
 def test_try_tells_of_a_loss_without_faults():

@@ -74,7 +74,7 @@ def survives_edits(program, runs, edits=1):
 def tried(status, source):
     shutil.rmtree(FOLDER / "zksim-try", ignore_errors=True)
     write(source)
-    call(status, "try", "app.py", "--copies=1", "--faults=lose-answer", "--seeds=1..3", "-j1")
+    call(status, "try", "app.py", "--copies=1", "--faults=lose-answer", "--seeds=1..3", "-j1", "--diagnosis=none")
     paths = sorted(path for path in FOLDER.glob("zksim-try/*.scn") if path.stem != "app-calm")
     results = survives_edits(APP, [(path, 2 if path.stem == "app-points" else 1) for path in paths], edits=2)
     return {path.stem: found[0] for path, found in zip(paths, results)}

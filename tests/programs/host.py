@@ -171,7 +171,8 @@ def test_what_an_import_keeps_is_the_copys_own():
 
 def test_crash_in_an_import():
     with_library("import ctypes; ctypes.string_at(0)", "")
-    said = has(call(1, "try", "app.py", "--copies=1"), "Python ends abruptly (Segmentation fault)", "The interpreter")
+    said = has(call(1, "try", "app.py", "--copies=1", "-j1", "--diagnosis=none"),
+               "Python ends abruptly (Segmentation fault)", "The interpreter")
     check("--znode" not in said, said)
 
 

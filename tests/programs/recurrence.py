@@ -5,7 +5,7 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
 from harness import check, run_tests, volume
-from programs import FOLDER, call, has, write
+from programs import FOLDER, call, first_finding, has, write
 
 IDLE = "\nthreading.Event().wait()"
 LOSE = "at 3s lose-answer app-1 read"
@@ -24,7 +24,7 @@ def test_a_task_that_dies():
     has(judged(1, source, LOSE, copies=2), "A living copy never ran a recurring line again", "app.py:3 exists",
         "loses a thread or a task to ConnectionLoss")
     has(call(1, "check", "app.db"), "never ran a recurring line again")
-    call(0, "shrink", "app.scn", "-j1", f"--effort={volume(1, 100)}", "-o", "small.scn")
+    call(0, "shrink", "app.scn", "-j1", "--quick", f"--effort={volume(1, 100)}", "-o", "small.scn")
     has(call(0, "run", "small.scn"), "ran a recurring line again")
 
 
@@ -85,7 +85,7 @@ def test_what_was_not_judged_is_said():
         has(call(0, "run", "app.scn", "--strict"), "note: work may have stopped unnoticed", reason)
     has(call(0, "sweep", "app.scn", "--seeds=1..2", "-j1", "--strict"), "note: app.scn, in 2 runs: work may")
     write("zk.retry(zk.sync, '/')\n" + source)
-    has(call(0, "try", "app.py", "--seeds=1..1", "--copies=1", "--faults=expire"), "runs, work may have stopped")
+    has(call(0, "try", "app.py", "--seeds=1..1", "--copies=1", "--faults=expire", "-j1"), "runs, work may have stopped")
 
 
 def test_an_excuse_covers_only_its_own_work():
@@ -107,12 +107,12 @@ def test_a_future_that_fails():
 
 
 def test_try_removes_its_earlier_points():
-    order = ("try", "app.py", "--seeds=1..1", "--copies=1", "--faults=lose-answer")
+    order = ("app.py", "--seeds=1..1", "--copies=1", "--faults=lose-answer")
     write("zk.set('/', b'')")
-    call(1, *order)
+    first_finding(*order)
     own = next(FOLDER.rglob("app-point-1.scn")).with_name("app-point-7.scn")
     own.write_text("run for 1s\n")
-    call(0, *order, "--without=connection-errors")
+    call(0, "try", *order, "--without=connection-errors", "-j1")
     check(list(FOLDER.rglob("app-point-*.scn")) == [own], "only the user's scenario stays")
 
 

@@ -102,7 +102,7 @@ def test_refusals():
 def test_try():
     write("open('/zksim/own/state', 'a').write(open('ha/first').read()); zk.exists('/')")
     call(1, "try", "--seeds=1..1", "-j1", "--faults=lose-answer", f"--copies={volume(1, 3)}",
-         *VOLUMES.split(), "app.py")
+         "--diagnosis=none", *VOLUMES.split(), "app.py")
     has(call(0, "run", "zksim-try/app-shrunk.scn"), "ConnectionLoss (app.py:2)")
 
 
