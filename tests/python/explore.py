@@ -189,14 +189,18 @@ def test_debug_steps_back():
 def test_raft_is_explored():
     needs(IS_SLOW)
     for name in ("raft-reads-alone", "raft-votes-twice", "raft-truncates", "raft-figure-8"):
-        says("A replay confirms it", "explore", f"raft/explore/{name}.scn")
-    check(json.loads(zksim("explore", "raft/explore/raft.scn", "--format", "json"))["complete"], "the correct Raft is not explored to the end")
+        says("A replay confirms it", "explore", f"raft/explore/{name}.scn", "-j", "1")
+    whole = json.loads(zksim("explore", "raft/explore/raft.scn", "--format", "json", "-j", "1"))
+    check(whole["complete"], "the correct Raft is not explored to the end")
 
 
 def test_raft_under_chaos():
     needs(IS_SLOW)
-    for mistake in ("reads-alone", "truncates-always", "forgets-vote", "counts-earlier-terms"):
-        says("rules: broken-rule", "sweep", "raft/raft.scn", "--flaw", mistake, "--seeds", "1..2000", "--until-violated", "-j", "1", status=1)
+    # Each sweep begins at a seed that shows its mistake.  After a change of the simulation, it only takes longer.
+    firsts = {"reads-alone": 1, "truncates-always": 3, "forgets-vote": 9, "counts-earlier-terms": 4}
+    for mistake, first in firsts.items():
+        says("rules: broken-rule", "sweep", "raft/raft.scn", "--flaw", mistake, "--seeds", f"{first}..2000",
+             "--until-violated", "-j", "1", status=1)
     seeds = volume(3, 1000)
     says(f"{seeds} runs, 0 not as expected", "sweep", "raft/raft.scn", "--seeds", f"1..{seeds}", "--strict")
 
