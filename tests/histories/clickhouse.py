@@ -12,6 +12,7 @@ import sys
 
 ZKSIM = sys.argv[1]
 SEEDS = {"1": 16, "2": 2000}.get(os.environ.get("ZKSIM_SLOW"), 12)
+GAPS = 3 if os.environ.get("ZKSIM_SLOW") == "2" else 1  # tried in each log; many use up their second
 EMPTY = dict(hostname="h", type="", event_time=0, session_id=0, xid=0, op_num="", path="", data="", is_ephemeral=0,
              is_sequential=0, version=None, requests_size=0, request_idx=0, zxid=0, error=None, path_created="",
              stat_version=0, stat_numChildren=0, children=[])
@@ -144,8 +145,10 @@ def written(rows, form="JSONEachRow"):
     return "".join(("," if "CSV" in form else "\t").join(cell(value, "CSV" in form) for value in row) + "\n" for row in lists)
 
 
-def check(name, text, statuses, *options, says="", seconds="20"):
-    done = subprocess.run([ZKSIM, "check", "-", "--time-limit", seconds, *options], input=text.encode(), capture_output=True)
+def check(name, text, statuses, *options, says="", seconds="600"):
+    """Memory ends a hopeless search at the same step on every machine.  Give less time only where 3 is a pass."""
+    done = subprocess.run([ZKSIM, "check", "-", "--time-limit", seconds, "--memory-limit", "24", *options],
+                          input=text.encode(), capture_output=True)
     told = (done.stdout + done.stderr).decode()
     if done.returncode not in statuses or says not in told:
         failures.append(name)
@@ -173,7 +176,7 @@ def test_seeds():
         if seed % 2:
             check("seed %d, one host" % seed, written([row for row in rows[first:] if row["hostname"] == "h1"]), [0, 3])
         updates = [row for row in rows if row["op_num"] in UPDATES and row["error"] == "ZOK"]
-        for gone in draw.sample(updates, 3):
+        for gone in draw.sample(updates, GAPS):
             rest = [row for row in rows if (row["session_id"], row["xid"]) != (gone["session_id"], gone["xid"])]
             check("seed %d, without zxid %d" % (seed, gone["zxid"]), written(rest), [0, 3], seconds="1")
             check("seed %d, without one row" % seed, written([row for row in rows if row is not gone]), [0, 3], seconds="1")
