@@ -3,6 +3,7 @@
 import contextlib
 import functools
 import hashlib
+import json
 import os
 import re
 import resource
@@ -129,7 +130,10 @@ def test_an_interrupted_shrink_keeps_its_scenario():
 
 
 def test_a_whole_shrink_with_two_workers():
-    command = Command("shrink", "apache/zk-2354", APACHE, "--set=dampVotes=1", f"--effort={volume(1, 10)}", "-j2",
+    """The scenario is small already, so few runs are needed."""
+    name = one_server("property zookeeper.flushDelay 60000", "script client 1: create /a", "quiet from 1s",
+                      "expect available-after-heal within 3s", "run for 5s")
+    command = Command("shrink", name, APACHE, "--set=dampVotes=1", f"--effort={volume(1, 10)}", "-j2",
                       "--report=a.html")
     has(command.ends(0), "dampVotes 1")
     check(len(command.seen) == 2, f"{len(command.seen)} JVMs")
@@ -156,11 +160,11 @@ def test_killed_processes():
 @with_seed
 def test_damped_votes(_, seed):
     """The seed has a storm of votes."""
-    def events(*more):
-        text = call(0, "sweep", "chaos", f"--seeds={seed}..{seed}", "-j1", APACHE, "--set=accept=all", "--format=json",
-                    *more)
-        return max(map(int, re.findall(r'"events": *(\d+)', text)))
-    check(events() < events("--set=dampVotes=0"), "no storm is damped")
+    (FOLDER / "undamped.scn").write_text(Path(TOP, "scenarios/chaos.scn").read_text() + "set dampVotes 0\n")
+    text = call(0, "sweep", "chaos", "undamped.scn", f"--seeds={seed}..{seed}", "-j1", APACHE, "--set=accept=all",
+                "--format=json")
+    damped, undamped = (json.loads(line)["events"] for line in text.splitlines()[:2])
+    check(damped < undamped, "no storm is damped")
 
 
 def test_full_heap():
