@@ -97,7 +97,8 @@ fi
 if /usr/bin/python3 -c 'import kazoo, greenlet' 2> /dev/null; then
     expect 0 'as expected' "$zksim" run programs/lock-holder
     expect 0 "$(grep '^digest ' "$scratch/out" || echo 'no digest')" "$zksim" run programs/lock-holder
-    expect 1 'a job was counted twice' "$zksim" try scenarios/programs/counter.py --seeds 1..5
+    expect 1 'a job was counted twice' "$zksim" try scenarios/programs/counter.py --seeds 1..1 --copies 1 \
+        --faults lose-answer -j1 --diagnosis none
 else
     expect 2 python3 "$zksim" run programs/lock-holder
 fi
