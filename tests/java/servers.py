@@ -9,9 +9,9 @@ import sys
 from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import IS_SLOW, check, needs, run_tests
+from harness import IS_SLOW, check, needs, run_tests, volume, with_seed
 from programs import FOLDER, call, has, write
-from server_jar import JAR, add_libraries, edited, source_tree
+from server_jar import COUNTS_RUNS, JAR, add_libraries, edited, source_tree
 
 APACHE = f"--apache={JAR}"
 CALM = ("servers 3", "clients 1", "set tickTime 500ms", "workload mixed rate=5/s")
@@ -22,8 +22,9 @@ def scenario(*lines):
     return "a.scn"
 
 
-def guard(status, *arguments):
-    return call(status, "guard", "-j1", "--only=chaos,scenarios", "--cpu=25s", *arguments)
+def guard(status, *arguments, runs=1):
+    """A suspect gets 20 more runs, which suffice to confirm it."""
+    return call(status, "guard", "-j1", "--only=chaos,scenarios", f"--cpu={runs}s", *arguments, **COUNTS_RUNS)
 
 
 def test_run_and_history():
@@ -44,14 +45,14 @@ def test_guard_has_the_gaps_that_it_has_without_jars():
     name = scenario(*CALM, "at 1s crash leader for 1s", "at 500ms restart server 1", "quiet from 3s", "run for 6s",
                     rule, "expect all guarantees")
     for jars in (), (APACHE, "--base", JAR):
-        text = call(1, "guard", name, "-j1", "--only=scenarios", "--cpu=4s" if jars else "--cpu=1s", *jars)
+        text = call(1, "guard", name, "-j1", "--only=scenarios", "--cpu=1s", *jars, **COUNTS_RUNS)
         has(text, ": incomplete", f"'{rule}' had nothing to check", "restart server 1")
 
 
 def test_guard_names_a_scenario_that_never_passes():
     needs(IS_SLOW)
     name = scenario("servers 1", "clients 1", "script client 1: get /a, at 20s get /b => ok", "run for 2s")
-    has(call(1, "guard", name, "-j1", "--only=scenarios", "--cpu=3s", "--strict", APACHE, "--base", JAR),
+    has(call(1, "guard", name, "-j1", "--only=scenarios", "--cpu=3s", "--strict", APACHE, "--base", JAR, **COUNTS_RUNS),
         ": incomplete", "never passed with the new jar")
 
 
@@ -113,10 +114,22 @@ def test_a_jar_overrules_the_tuning_of_random_scenarios():
     has(text, "a.scn: the jar overrules", "note: the jar overrules", "'version'", "'finalizeWait'", "'snapStep'")
 
 
+def shortened(file, seconds):
+    """Copies the scenario, with its phases squeezed into at most that time."""
+    text = file.read_text()
+    share = min(seconds / int(re.search(r"(?m)^run for +(\d+)s", text)[1]), 1)
+
+    def squeezed(line):
+        return re.sub(r"(?<=[ .])(\d+)s\b", lambda time: f"{round(int(time[1]) * share * 1000)}ms", line[0])
+    (FOLDER / file.name).write_text(re.sub(r"(?m)^(chaos|quorum|quiet|run) .*", squeezed, text))
+    return file.name
+
+
 def test_the_chaos_of_the_library():
     needs(IS_SLOW)
     library = Path(__file__).resolve().parents[2] / "scenarios"
     files = sorted(set(library.glob("chaos*.scn")) - {library / "chaos-commit.scn"})
+    files = [shortened(file, volume(4, 100)) for file in files]
     text = call(1, "sweep", *files, APACHE, "--seeds=1", "-j1", "--format=json")  # The jar has bugs.
     runs = [json.loads(line) for line in text.split("\n")[:len(files)]]
     check(all(run.get("events", 0) > 1000 and not run.get("error") for run in runs), text)
@@ -170,7 +183,7 @@ def test_unfit_hook():
 def test_known_bugs():
     needs(IS_SLOW)
     bugs = ("rewritten-snapshot", "unsynced-snapshot", "unsynced-rename", "unsynced-log", "zk-1549", "zk-2354")
-    sweep = ("sweep", *(f"apache/{bug}" for bug in bugs), "--seeds=1..4", APACHE)
+    sweep = ("sweep", *(f"apache/{bug}" for bug in bugs), f"--seeds=1..{volume(1, 4)}", APACHE)
     text = has(call(1, *sweep, "-j1"), *(f"known bug {bug}: " for bug in bugs))
     check("new failure" not in text, text)
     harmed, could = has(text, "No failure is new.").split("These harmed a client:")[1].split("These could harm")
@@ -181,13 +194,15 @@ def test_known_bugs():
     has(again, re.search(r"(?m)^digest \w+", text)[0])
 
 
-def test_an_accepted_bug_hides_no_other():
+@with_seed
+def test_an_accepted_bug_hides_no_other(_, seed):
     """Two servers never start again, each for another reason.  Then one dies of an exception that its full disk cannot excuse."""
     needs(IS_SLOW)
     name = scenario("servers 5", "clients 1", "set snapCount 4", "set writeBack 0", "workload register rate=10/s read=0%", "at 100ms crash server 2",
                     "at 1500ms restart server 2", "when snapshot-taken by server 2 since 1500ms crash server 2 for 200ms", "at 3s crash server 1 for 100ms",
                     "when recovered by server 1 since 3s after 2ms kill server 1 for 10ms", "quiet from 5s", "run for 7s", "expect all guarantees")
-    has(call(1, "sweep", name, APACHE, "--seeds=1..6", "-j1", "--set=accept=zk-2354"), "exit-without-cause [known: unsynced-snapshot]")
+    has(call(1, "sweep", name, APACHE, f"--seeds={seed}..{seed}", "-j1", "--set=accept=zk-2354"),
+        "exit-without-cause [known: unsynced-snapshot]")
     name = scenario(*CALM, "at 1s disk-full server 1 for 1ms", "at 2s configure server 1 minSessionTimeout=50s", "at 2s crash server 1 for 100ms",
                     "run for 4s")
     has(call(1, "run", name, APACHE), "IllegalArgumentException", "violated server-conformance")
@@ -225,7 +240,7 @@ def test_two_jars():
     has((FOLDER / re.search(r"its page: +(.*)", text)[1]).read_text(), "server-1")
     text = call(0, "compare", name, APACHE, "--base=patched", "--seeds=1..2", "-j1")
     has(text, "Different: ", "The base fails 2 of 2")
-    result = json.loads(guard(0, name, APACHE, "--base=patched", "--no-shrink", "--format=json"))
+    result = json.loads(guard(0, name, APACHE, "--base=patched", "--no-shrink", "--format=json", runs=160))
     check([one["result"] for one in result["differences"]][:1] == ["mended"], result)
     check([one["text"] for one in result["changed_code"]["not_exercised"]] == ["FileTxnLog.truncate"], result)
 
@@ -240,8 +255,8 @@ def test_four_letter_words():
 
 def test_commands():
     needs(IS_SLOW)
-    call(0, "shrink", "apache/zk-2354", APACHE, "--quick", "-j1", "-o", "small.scn")
-    has((FOLDER / "small.scn").read_text(), "[known: zk-2354]", f"apache   {JAR}")
+    call(0, "shrink", "apache/holds/fuzzy-acl", APACHE, "--quick", "-j1", "-o", "small.scn")
+    has((FOLDER / "small.scn").read_text(), "[known: fuzzy-acl]", f"apache   {JAR}")
     has(call(0, "why", "apache/zk-2354", APACHE, "--steps=2", "--samples=2", "-j1"), "server-conformance")
     write("zk.create('/a', ephemeral=True)")
     call(0, "try", "app.py", APACHE, "--seeds=1..1", "--copies=1", "--faults=reset", "-j1")
