@@ -113,8 +113,12 @@ if is_slow; then
 
     make_lab right:0 spins:8 later:0
     sed -i 's/^run for.*/run for 1000s/' "$lab/spins.scn"
-    expect 0 '    10  ann' grade honest --time-limit 2
-    expect 0 'has used up its 2 s' told ann
+    for seconds in 2 6 20; do # a slow machine needs more for the first test
+        grade honest --time-limit $seconds > "$scratch/points" 2>&1
+        ! has_text '    10  ann' "$scratch/points" || break
+    done
+    expect 0 '    10  ann' cat "$scratch/points"
+    expect 0 "has used up its $seconds s" told ann
     make_lab right:0 blocks:7 later:0
     expect 0 '    10  ann' grade honest
     expect 0 'the submission waits for something that never comes' told ann

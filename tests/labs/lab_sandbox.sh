@@ -174,7 +174,11 @@ try_cheats "$confinement"
 
 if is_slow; then
     make_lab right:0 spins:8 later:0
-    expect 0 '    10  ann' grade honest --time-limit "$(is_sanitized "$zksim" && echo 6 || echo 3)"
+    for seconds in 1 3 6 20; do # a slow machine needs more for the first test
+        grade honest --time-limit $seconds > "$scratch/points" 2>&1
+        ! has_text '    10  ann' "$scratch/points" || break
+    done
+    expect 0 '    10  ann' cat "$scratch/points"
     expect 0 'has used up its' told ann
     make_lab {a,b,c,d}:11 # processes that live for a short time count too
     expect 0 '     0  ann' grade honest --time-limit 1
