@@ -13,6 +13,7 @@ import sys
 ZKSIM = sys.argv[1]
 SEEDS = {"1": 16, "2": 2000}.get(os.environ.get("ZKSIM_SLOW"), 12)
 GAPS = 3 if os.environ.get("ZKSIM_SLOW") == "2" else 1  # tried in each log; many use up their second
+MEBIBYTES = "24" if os.environ.get("ZKSIM_SLOW") == "2" else "16"  # of which the program itself counts as 12
 EMPTY = dict(hostname="h", type="", event_time=0, session_id=0, xid=0, op_num="", path="", data="", is_ephemeral=0,
              is_sequential=0, version=None, requests_size=0, request_idx=0, zxid=0, error=None, path_created="",
              stat_version=0, stat_numChildren=0, children=[])
@@ -147,7 +148,7 @@ def written(rows, form="JSONEachRow"):
 
 def check(name, text, statuses, *options, says="", seconds="600"):
     """Memory ends a hopeless search at the same step on every machine.  Give less time only where 3 is a pass."""
-    done = subprocess.run([ZKSIM, "check", "-", "--time-limit", seconds, "--memory-limit", "24", *options],
+    done = subprocess.run([ZKSIM, "check", "-", "--time-limit", seconds, "--memory-limit", MEBIBYTES, *options],
                           input=text.encode(), capture_output=True)
     told = (done.stdout + done.stderr).decode()
     if done.returncode not in statuses or says not in told:
