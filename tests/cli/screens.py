@@ -4,6 +4,7 @@
 Whole screens are in tests/data/screens.  `make golden` renews them.
 """
 import difflib
+import functools
 import os
 import pathlib
 import re
@@ -80,6 +81,7 @@ def test_a_missed_bound_is_no_violated_guarantee():
     check("guarantees hold" in text and "guarantee is violated" not in text, text)
 
 
+@functools.cache
 def search_with_early_sync():
     (HERE / "early.scn").write_text("servers 5\nclients 2\nscript client 1 at 1: create /a old, wait 4s, set /a new\n"
                                     "script client 2 at 2: wait 5s, sync /a, get /a\nrun for 30s\nexpect fresh-reads\n"
