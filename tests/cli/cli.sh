@@ -107,8 +107,10 @@ done
 # ---- a guarantee breaks, or does not break as expected ----
 expect 1 'NOT as expected' "$zksim" run scenarios/calm.scn --flaw notify-after-reply --history "$scratch/broken.db"
 expect 1 'watch-before-state is violated' "$zksim" check "$scratch/broken.db"
-expect 1 'zksim run scenarios/calm.scn --seed 2 --flaw notify-after-reply' \
-    "$zksim" sweep scenarios/calm.scn --seeds 1..3 --flaw notify-after-reply --out "$scratch/failing"
+# With --out, a sweep shrinks and diagnoses each failure, which takes long for a long run.
+sed 's/^run for.*/run for 3s/' scenarios/calm.scn > "$scratch/calm.scn"
+expect 1 "zksim run $scratch/calm.scn --seed 2 --flaw notify-after-reply" \
+    "$zksim" sweep "$scratch/calm.scn" --seeds 1..3 --flaw notify-after-reply --out "$scratch/failing"
 expect 1 'watch-before-state is violated' "$zksim" check "$scratch"/failing/calm-*-watch-before-state/history.db
 # Stopping at the first does not depend on how many processes work; the canary: with a flaw the alarm goes off, everywhere.
 expect 1 '1 run, 1 not as expected' "$zksim" sweep scenarios/calm.scn --seeds 2..9 --flaw notify-after-reply --until-violated -j4
@@ -166,10 +168,11 @@ else
 fi
 # One way of failing is one failure, whichever scenario shows it; scenarios of the same name have folders of their own.
 mkdir -p "$scratch/left" "$scratch/right"
-cp scenarios/calm.scn "$scratch/left/same.scn"
-cp scenarios/calm.scn "$scratch/right/same.scn"
+cp "$scratch/calm.scn" "$scratch/left/same.scn"
+cp "$scratch/calm.scn" "$scratch/right/same.scn"
 printf 'run for 3s\nexpect violated total-order\n' | tee "$scratch/left/never.scn" > "$scratch/right/never.scn"
-expect 1 '3 different failures' "$zksim" sweep "$scratch/left" "$scratch/right" --seeds 2..3 $flawed --out "$scratch/folders"
+expect 1 '3 different failures' "$zksim" sweep "$scratch/left" "$scratch/right" --seeds 2..3 $flawed \
+    --out "$scratch/folders" --diagnosis none
 for failure in left-never-3-holds right-never-3-holds left-same-2-watch-before-state; do
     expect 0 'zksim' cat "$scratch"/folders/*-"$failure"/command.txt
 done
