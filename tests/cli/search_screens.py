@@ -128,15 +128,16 @@ def test_guard():
     text = failure('"$(pwd -P)/new-zksim" guard loss.scn -j1', "BROKE", "is violated", "forceSync", "seconds",
                    "Next: ./new-zksim run", "Not compared", "guard FAILED", again=0)
     check("undo" not in text and "Reruns for" not in text and text.count("Advice:") <= 1, text)
-    has(screen(1, "zksim guard explore/session-pipelined --flaw read-ahead-of-own-write -j1", 40), "has no fault",
-        "The flaw read-ahead-of-own-write")
+    has(screen(1, "zksim guard explore/session-pipelined --flaw read-ahead-of-own-write -j1 --time 10min", 40),
+        "has no fault", "The flaw read-ahead-of-own-write")
 
 
 def test_other_failures_stay_beside_the_told_one():
     (FOLDER / "loss.scn").write_text(LOSS)
     (FOLDER / "watch.scn").write_text("clients 2\nworkload watch rate=100/s\nrun for 2s\n")
     has(screen(1, "zksim sweep loss.scn watch.scn --flaw notify-after-reply --seeds 2", 45), "1 other failure:")
-    has(screen(1, f"zksim guard watch.scn --base {shlex.quote(ZKSIM)} --flaw notify-after-reply", 40),
+    # Each part gets one job however small the budget is, and the comparison would spend all that it gets.
+    has(screen(1, f"zksim guard watch.scn --base {shlex.quote(ZKSIM)} --flaw notify-after-reply --time 1ms", 40),
         "BROKE", "FAILED: The new side fails")
 
 
@@ -150,7 +151,7 @@ def test_guard_blames_in_each_format():
 
 
 def test_a_permission_is_no_cause():
-    text = has(screen(1, "zksim guard chaos-reconfig --flaw ack-before-fsync", 40), "Wrong step")
+    text = has(screen(1, "zksim guard chaos-reconfig --flaw ack-before-fsync --time 10min", 40), "Wrong step")
     check("skipACL" not in text and "reconfigEnabled" not in text, text)
 
 
