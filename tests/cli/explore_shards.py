@@ -73,13 +73,14 @@ def test_what_only_some_shards_see():
 
 
 def test_drawn_searches_by_replay():
-    ends = set()
+    """Each run starts Python, and three steps need 7 runs where four need 11."""
+    ends, steps = set(), volume(3, 4)
     for seed in range(volume(4, 60)):
         draw = random.Random(seed)
-        fatal = [] if seed % 3 == 0 else [sorted(draw.sample(range(4), seed % 3)) for _ in range(2)]
+        fatal = [] if seed % 3 == 0 else [sorted(draw.sample(range(steps), seed % 3)) for _ in range(2)]
         write(f"""
             failed = []
-            for step in range(4):
+            for step in range({steps}):
                 try: zk.exists('/')
                 except Exception: failed.append(step); time.sleep(2)
             assert failed not in {fatal}, 'abcd'[failed[0]]""",
@@ -169,7 +170,7 @@ def test_changed_payloads():
     for words in (WALKS, ("explore/3pc-partition", "--order=pct", "--walks=20"),
                   ("app.scn", "--lost-answers=1", "--keep-going")):
         files, statuses = make_shards(2, *words), set()
-        for seed in range(volume(100, 1500)):
+        for seed in range(volume(50, 1500)):
             draw = random.Random(seed)
             draw.shuffle(files)
             payload = payload_of(files[0])
