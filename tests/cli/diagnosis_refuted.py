@@ -21,7 +21,6 @@ from harness import SCRATCH, ZKSIM, check, run_tests, volume
 
 FRESH = 500001
 del os.environ["ZKSIM_DIAGNOSIS"]
-HAS_DIAGNOSIS = b"--diagnosis" in subprocess.check_output([ZKSIM, "run", "--help"])
 
 
 def answers(command, lines, *options, **variables):
@@ -42,29 +41,9 @@ def violations(runs, name):
                    for row in run["verdicts"] + run.get("rules", [])) for run in runs)
 
 
-def of_release(causes):
-    """1.3.0 has its faults in the JSON of a report, and the rest only in sentences."""
-    factors = [{"kind": "fault", "line": fault["line"], "count": {**fault, "first_seed": 1001}, "is_alone": True,
-                "result": "cause" if fault["is_cause"] else "dismissed"}
-               for fault in causes["faults"] if fault["seeds"]]
-    named = re.findall(r"(?:Cause: the|The) (setting|flaw) (?:is )?([\w-]+)", causes["sentence"])
-    found = {"guarantee": causes["guarantee"],
-             "factors": [{"kind": kind, "text": name, "line": 0, "result": "cause"} for kind, name in named]}
-    if causes["command"] is None:
-        found["factors"] += factors
-    else:
-        found["smaller"] = {"scenario": causes["scenario"], "factors": factors}
-    if remedy := re.search("Remedy: Set .*", causes["sentence"]):
-        found["remedy"] = {"set": dict(re.findall(r"([\w.]+) to (\w+)", remedy[0])), "removed_flaws": []}
-    return found
-
-
 def diagnose(lines, *options):
     """Returns None if nothing is violated."""
-    if HAS_DIAGNOSIS:
-        return answers("run", lines, *options)[0].get("diagnosis")
-    causes = answers("run", lines, "--report=r.txt")[0].get("causes")
-    return causes and of_release(causes)
+    return answers("run", lines, *options)[0].get("diagnosis")
 
 
 def without(lines, factors):
@@ -147,12 +126,12 @@ def refute_by_edits(lines, found):
     other = diagnose(text, "--diagnosis=complete")
     if other is None:
         yield "edit", "the edited scenario passes"
-    elif HAS_DIAGNOSIS or not ("smaller" in found or "smaller" in other):
+    else:
         old, new = cause_lines(found, range(1, len(lines) + 1)), cause_lines(other, origins)
         untested = {factor["line"] or factor["text"] for factor in having(found, "untested")}
         if old != new - untested:
             yield "edit", f"the causes {old} become {new}"
-    if other and HAS_DIAGNOSIS and not other["complete"]:
+    if other and not other["complete"]:
         yield "completion", "the diagnosis stays incomplete"
 
 
