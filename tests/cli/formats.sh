@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# tests/cli/formats.sh ZKSIM: every command prints the formats that its --help lists.  The benchmarks take a minute, so
-# they are tried only with ZKSIM_SLOW=1.
+# tests/cli/formats.sh ZKSIM: every command prints the formats that its --help lists.  The benchmarks are tried only
+# with ZKSIM_SLOW=1, and in their full size, which takes a minute, only with ZKSIM_SLOW=2.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 zksim=$(realpath "$1")
 source tests/support/expect.sh
-export XDG_RUNTIME_DIR=$scratch
+ZKSIM_BENCH_PERCENT=$(volume 2 100)
+export XDG_RUNTIME_DIR=$scratch ZKSIM_BENCH_PERCENT
 cp -r scenarios/labs/1-exactly-once/start "$scratch/student"
 cp tests/data/foreign/late-write.edn "$scratch"
 cd "$scratch" || exit 1
@@ -13,7 +14,7 @@ cd "$scratch" || exit 1
 printf 'servers 1\nrun for 1s\n' > short.scn
 "$zksim" run short.scn --history short.db > /dev/null
 "$zksim" sweep short.scn --seeds 1..2 --format json > short.json 2> /dev/null
-"$zksim" explore 3pc-partition -o found.schedule > /dev/null
+"$zksim" explore 3pc-lost-message -o found.schedule > /dev/null
 mkdir -p class/nobody
 
 "$zksim" serve --servers 1 --port 0 --socket upstream.sock < /dev/null > /dev/null 2>&1 &
@@ -35,7 +36,7 @@ calls() {
     why) echo 3pc-partition.scn --steps 2 --samples 2 ;;
     list) echo flaws ;;
     merge) echo short.json ;;
-    explore) printf '%s\n' 3pc-partition 'short.scn --states 5 --checkpoint point' ;;
+    explore) printf '%s\n' 3pc-lost-message 'short.scn --states 5 --checkpoint point' ;;
     drawn) echo --seeds 1 --states 100 ;;
     guard) echo calm --budget 1ms ;;
     replay) echo found.schedule ;;

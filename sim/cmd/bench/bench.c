@@ -22,7 +22,7 @@
 
 #define REPETITIONS_MAX 100U
 #define QUEUE_SOURCES 64U
-#define QUEUE_EVENTS UINT64_C(20000000)
+#define QUEUE_EVENTS 20000000U
 
 static const char scenario_text[] = "title    Five servers, ten clients, mostly reads, on a LAN\n"
                                     "servers  5\n"
@@ -68,12 +68,13 @@ static void measure_queue(struct measurement *measurement)
     for (uint32_t i = 0; i < QUEUE_SOURCES; i++) {
         event_queue_set(&queue, i, random_below(&random, 1000));
     }
-    for (uint64_t i = 0; i < QUEUE_EVENTS; i++) {
+    uint64_t events = bench_amount(QUEUE_EVENTS);
+    for (uint64_t i = 0; i < events; i++) {
         instant_ns at;
         uint32_t source = event_queue_pop(&queue, INSTANT_NEVER, &at);
         event_queue_set(&queue, source, at + 1 + (random_next(&random) & 1023U));
     }
-    measurement->events = QUEUE_EVENTS;
+    measurement->events = events;
     measurement->holds = true;
     free(arena);
 }
@@ -91,7 +92,7 @@ static bool all_hold(const struct record *record)
 static bool measure_run(const struct bench *bench, const struct case_of_bench *which, struct measurement *measurement,
                         GError **error)
 {
-    char *text = g_strdup_printf(scenario_text, which->rate, which->seconds);
+    char *text = g_strdup_printf(scenario_text, which->rate, bench_amount(which->seconds));
     char *path = which->has_file ? g_strdup_printf("%s/zksim-bench-%d.db", bench->folder, (int)getpid()) : NULL;
     struct scenario *scenario = scenario_parse("bench", text, strlen(text), 1, run_vocabulary(), error);
     struct record *record = record_new();

@@ -36,7 +36,7 @@ static bool measure_once(const struct scenario *scenario, uint32_t jobs, unsigne
     struct simulation_options options = {.seed = 1, .settings = &scenario->settings, .version = program_version};
     struct explore_plan plan = scenario->explore;
     struct search_options search = {.jobs = jobs};
-    plan.states = STATES_MAX;
+    plan.states = bench_amount(STATES_MAX);
     struct explorer *explorer = explorer_new(scenario, &options, &plan, &search, error);
     if (explorer == NULL) {
         return false;
@@ -101,7 +101,7 @@ int bench_explore(unsigned repetitions, enum format format)
         printf(
             "3 servers, 1 client, 2 writes, 1 crash, no atomic moves except boot; %u states; all guarantees watched\n"
             "-j 1 per second of CPU time, -j 2 per second of real time; median of %s (lowest .. highest)\n\n",
-            STATES_MAX, COUNTED(repetitions, "run"));
+            bench_amount(STATES_MAX), COUNTED(repetitions, "run"));
     }
     for (uint32_t jobs = 1; jobs <= 2 && status == STATUS_AS_EXPECTED; jobs++) {
         for (unsigned i = 0; i < repetitions && status == STATUS_AS_EXPECTED; i++) {
