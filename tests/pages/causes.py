@@ -129,8 +129,8 @@ def test_failure_that_shrinks_slowly(folder):
     pauses = [f"at {400 * number}ms pause ticker for {600 if number == 77 else 1}ms" for number in range(1, 600)]
     Path(folder, "ticker.scn").write_text("\n".join(["protocol ticker.c", "nodes 1 ticker", *pauses, "run for 255s"]))
     causes, screen = report(folder, "ticker.scn")
-    check("--effort" in causes["command"], "the usual effort was enough, so the runs have to be longer")
     check(any(fault["is_cause"] for fault in causes["faults"]), causes["sentence"])
+    check("--effort" in causes["command"], "the usual effort was enough, so the runs have to be longer")
     check_command(folder, causes, screen)
 
 
