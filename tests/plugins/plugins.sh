@@ -233,7 +233,7 @@ plugin() {
     } > "$scratch/$1.c"
     printf '%s\n' "protocol $1.c" 'nodes 1 one' 'run for 100ms' > "$scratch/$1.scn"
 }
-# Each case breaks no-crash, with the words of its comment.  They share a file, because compiling takes most of the time.
+# Each case breaks no-crash, with the words of its comment.  They share a file, because compiling is slow.
 cat > "$scratch/breaks.c" << 'END'
 #include <assert.h>
 #include <stdlib.h>
