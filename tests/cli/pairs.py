@@ -68,7 +68,7 @@ def explore(job):
 
 
 def test_pairs(folder):
-    pairs = list(sample(volume(2, len(OPERATIONS)) if IS_SLOW else 1))
+    pairs = list(sample(volume(1, len(OPERATIONS))))
     if IS_SLOW:
         # A search of this world can take ten seconds, so a small one comes first.
         large = sorted(scenarios(SLOW), key=lambda pair: not pair[0].endswith(": set /a 2 | get /a watch"))
