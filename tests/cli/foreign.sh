@@ -174,8 +174,10 @@ flawed=scenarios/flaws/read-ahead-of-own-write.scn
 sed "s/^run for .*/run for $(volume 2 10)s/" $flawed > "$scratch/flawed.scn"
 "$zksim" run "$scratch/flawed.scn" --history "$scratch/flawed.db" > /dev/null 2>&1
 "$zksim" run $flawed --without-flaws --history "$scratch/own.db" > /dev/null 2>&1
-# The violation is found at once, but the check of this history goes on until its time limit.
-expect 1 'zookeeper: violated' "$zksim" check --promise zookeeper --time-limit "$(volume 5 60)" "$scratch/flawed.db"
+# The violation is found at once, but the check of this history goes on until a limit.  That of memory does not
+# depend on the machine's speed.
+expect 1 'zookeeper: violated' "$zksim" check --promise zookeeper --time-limit 600 --memory "$(volume 16 256)MiB" \
+    "$scratch/flawed.db"
 expect 2 'it also needs --promise zookeeper' "$zksim" check --svg "$scratch/own.svg" "$scratch/flawed.db"
 expect 0 'zookeeper: holds' "$zksim" check --promise zookeeper "$scratch/own.db"
 expect 2 '--model is for judging what clients saw, so it also needs --promise zookeeper' "$zksim" check --model kv "$scratch/own.db"

@@ -52,8 +52,8 @@ def test_spellings():
         check((HERE / f"found{option}").read_text().startswith("zksim schedule"), option)
     check(piped("run other.scn --release 3.8.0").stdout == piped("run other.scn --set release=3.8.0").stdout, "release")
     history = f"{TOP}/tests/data/foreign/late-write-gone.edn"
-    older = piped(f"check {history} --from jepsen --time-limit 9 --memory-limit 100", 1).stdout
-    check(older == piped(f"check {history} --input-format jepsen --time 9s --memory 100MiB", 1).stdout, older)
+    older = piped(f"check {history} --from jepsen --time-limit 900 --memory-limit 100", 1).stdout
+    check(older == piped(f"check {history} --input-format jepsen --time 900s --memory 100MiB", 1).stdout, older)
     check("at least 1MiB" in piped(f"check {history} --memory 100", 2).stderr, "a size without a unit")
     check("--budget 'x'" in piped("guard --budget x", 2).stderr, "an error names what was typed")
 
