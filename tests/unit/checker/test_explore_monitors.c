@@ -739,6 +739,9 @@ static void check_purity(const char *path, uint64_t seed, uint64_t guarantees, u
     happenings_config(record, &purity.config);
     purity.config.guarantees &= guarantees;
     for (size_t m = 0; (purity.monitor = monitor_at(m)) != NULL; m++) {
+        if (guarantees != UINT64_MAX && !monitor_is_wanted(purity.monitor, &purity.config)) {
+            continue; /* no search runs it */
+        }
         monitor_start(purity.monitor, &purity.config, purity.state);
         for (guint i = 0; i < happenings->all->len; i++) {
             struct happening next[2] = {g_array_index(happenings->all, struct timed_happening, i).happening};
