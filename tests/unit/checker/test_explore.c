@@ -153,10 +153,18 @@ static const struct {
     {"every step run again", {.jobs = 1, .unwatched = true, .run_every_step = true}},
 };
 
+#define SMALL_STATES 2500
+
 /* The quick tier holds every space to its size, and compares the ways to explore on the small ones. */
 static bool is_compared(const struct size *size)
 {
-    return tier_is_slow() || size->states < 2500;
+    return tier_is_slow() || size->states < SMALL_STATES;
+}
+
+/* The flat explorer takes seconds for a large space.  It confirms the size when the data file gets it, and weekly. */
+static bool is_explored_flat(const struct size *size)
+{
+    return tier_is_slowest() || getenv("ZKSIM_REWRITE") != NULL || size->states < SMALL_STATES;
 }
 
 static void explore_alone(const struct scenario *scenario, const char *text, GString *out)
@@ -167,6 +175,8 @@ static void explore_alone(const struct scenario *scenario, const char *text, GSt
             struct size size = explore(scenario, &ways[i].options);
             CHECK(agree(text, ways[i].name, &size, &plain));
         }
+    }
+    if (is_explored_flat(&plain)) {
         struct size flat = explore_flat(scenario);
         if (flat.end != SEARCH_COMPLETE) {
             flat.terminal = plain.terminal; /* it looks at states beyond the depth, too */
