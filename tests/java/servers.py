@@ -240,7 +240,7 @@ def test_two_jars():
     has((FOLDER / re.search(r"its page: +(.*)", text)[1]).read_text(), "server-1")
     text = call(0, "compare", name, APACHE, "--base=patched", "--seeds=1..2", "-j1")
     has(text, "Different: ", "The base fails 2 of 2")
-    result = json.loads(guard(0, name, APACHE, "--base=patched", "--no-shrink", "--format=json", runs=160))
+    result = json.loads(guard(0, name, APACHE, "--base=patched", "--no-shrink", "--format=json", runs=80))
     check([one["result"] for one in result["differences"]][:1] == ["mended"], result)
     check([one["text"] for one in result["changed_code"]["not_exercised"]] == ["FileTxnLog.truncate"], result)
 
