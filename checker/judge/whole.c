@@ -165,7 +165,7 @@ static void weigh_doubts(struct verdict_on_history *verdict)
 static struct verdict_on_history *conclude_reading(struct verdict_on_history *verdict, bool is_read,
                                                    const struct judge_options *options, GError **error)
 {
-    value_t initial;
+    value_t initial = VALUE_NONE;
     if (!is_read || !model_bind(&verdict->model, options->model, verdict->history, error) ||
         !find_initial(options, verdict, &initial, error)) {
         judge_free(verdict);

@@ -197,7 +197,7 @@ static int64_t our_number(enum setting setting, int64_t number)
 
 enum setting_result spelling_set(const struct spelling *spelling, struct settings *settings, const char *text)
 {
-    int64_t number;
+    int64_t number = 0;
     if (!read_form(spelling->form, text, &number)) {
         return SETTING_BAD_VALUE;
     }

@@ -178,7 +178,7 @@ static int shrink_texts(const char *path, const struct shrink_texts *texts, stru
     uint64_t seed;
     uint64_t effort = (texts->is_quick ? SHRINK_QUICK_EFFORT : SHRINK_EFFORT) / MILLION;
     int64_t budget_ns = SHRINK_BUDGET_US * 1000;
-    uint32_t saved_simulation;
+    uint32_t saved_simulation = 0;
     enum effort diagnosis;
     if (texts->diagnosis != NULL && texts->report == NULL) {
         return command_usage("shrink", "--diagnosis needs --report");
