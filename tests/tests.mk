@@ -207,7 +207,7 @@ check-warnings: setup-libraft
 	    $(SUBMAKE) -k CC=$$compiler B=build/warnings-$$(basename $$compiler) WERROR=1 OPTIMISE='-O2 -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3' \
 	        all-objects || exit 1; \
 	done
-all-objects: $(call objects,$(COMMANDS) $(PLOTS) $(PROTOCOL) $(SIM) $(CHECKER) $(TESTS) $(wildcard tests/bench/*.c tests/fuzz/*.c))
+all-objects: $(call objects,$(PRODUCT) $(TESTS) $(wildcard tests/bench/*.c tests/fuzz/*.c))
 
 # The sanitizer's usual quarantine would make every fork slow.
 ifeq ($(MODE),asan)

@@ -17,7 +17,7 @@ lint-%: FORCE
 # Built once more without floating-point registers and without position-independence (so that const tables of pointers are read-only
 # data), then asked for its symbols.
 PURE_SYMBOLS := memcpy memmove memset memcmp memchr strlen strcmp strncmp ensure_failed
-PURE_CFLAGS := -std=c11 -O2 -mgeneral-regs-only -fno-pie -fno-stack-protector -U_FORTIFY_SOURCE -I. -MMD -MP
+PURE_CFLAGS := -std=c11 -O0 -mgeneral-regs-only -fno-pie -fno-stack-protector -U_FORTIFY_SOURCE -I. -MMD -MP
 PURE_OBJECTS := $(PROTOCOL:%.c=build/purity/%.o)
 
 .PHONY: purity
