@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# make.sh BASE BUDGET [OPTION...]: does the work of `make guard`.  It builds the working tree and the git revision BASE,
-# and gives what is left of BUDGET seconds to `zksim guard`.  An empty BASE means that nothing is compared.
+# make.sh OBJECTS BASE BUDGET [OPTION...]: does the work of `make guard`.  It builds the working tree and the git
+# revision BASE, and gives what is left of BUDGET seconds to `zksim guard`.  An empty BASE means that nothing is compared.
 #
-# Both builds go through ccache, which knows an object by the contents of its source and headers.  So BASE compiles only
-# what no earlier build has compiled, whichever files were edited, added or deleted, and wherever BASE has moved.
+# The working tree is built in OBJECTS, the folder of `make`.  BASE starts from a copy of that folder, so it compiles
+# only what the edits have touched.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
-base=$1 budget=$2
-shift 2
+objects=$1 base=$2 budget=$3
+shift 3
 
 # The search gets this many seconds however long the builds took, unless BUDGET itself is less.
 least=20
@@ -30,15 +30,8 @@ if [ -n "$base" ]; then
         refuse "BASE=$base: git knows no such commit; 'git log' lists them"
 fi
 
-# CCACHE_DEPEND saves a run of the preprocessor, which would add two fifths to each compilation.
-export CCACHE_DEPEND=1 CCACHE_DIR=${CCACHE_DIR:-$PWD/build/guard-cache} CCACHE_MAXSIZE=${CCACHE_MAXSIZE:-300M}
-
-# With -O1 and without -g, zksim compiles in two thirds of the time and runs a sixth slower.  Its results are the same.
-build() { # FOLDER [VARIABLE=VALUE]
-    # make would not link again after a source was deleted, and old counts do not fit new objects.
-    rm -rf "$1"/build/guard/{zksim,counted}
-    env -u MAKEFLAGS -u MAKELEVEL make -s -C "$1" -j"$(nproc)" MODE=release B=build/guard OPTIMISE_release=-O1 \
-        CCACHE= CC="ccache ${CC:-gcc}" "${@:2}" all >&2
+build() { # ARGUMENT...
+    env -u MAKEFLAGS -u MAKELEVEL make -s -j"$(nproc)" CC="${CC:-gcc}" "$@" >&2
 }
 
 # The version of a program names its commit, and ends in "-dirty" if a file was edited.
@@ -46,16 +39,27 @@ is_built_from_base() { # PROGRAM
     [[ $("$1" --version 2> /dev/null) =~ \(([0-9a-f]+)\)$ && $commit == "${BASH_REMATCH[1]}"* ]]
 }
 
+# The files that both have in common get the times of the working tree, and the others are newer than any object.
+# Another Makefile may compile with other options, and make would not notice that.
+reuse_objects() {
+    git diff --quiet "$commit" -- Makefile || return 0
+    comm -z -23 <(git ls-tree -r -z --name-only "$commit" | sort -z) \
+        <(git diff -z --name-only --no-renames "$commit" | sort -z) | xargs -0 cp -a --parents -t $kept --
+    cp -a "$objects" $kept/build
+    rm -f "$kept/$objects/zksim"
+}
+
 build_base() {
     rm -rf $kept
     mkdir -p $kept/build
-    if is_built_from_base build/release/zksim; then
-        cp build/release/zksim $kept/build/zksim
+    if is_built_from_base "$objects/zksim"; then
+        cp "$objects/zksim" $kept/build/zksim
     else
         echo "make guard: building BASE, ${commit:0:10}" >&2
         git archive "$commit" | tar -x -m -C $kept
+        reuse_objects
         # The warnings of BASE are not about this change.
-        ZKSIM_PROGRESS_FD=9 build $kept 9>&2 2> $kept/log ||
+        ZKSIM_PROGRESS_FD=9 build -C $kept WERROR= all 9>&2 2> $kept/log ||
             refuse "BASE=$base does not compile; $kept/log says why"
     fi
     echo "$commit" > $kept/commit
@@ -83,7 +87,10 @@ fi
 counted=$(sources_with "${ranges[@]}" | sort -u | xargs)
 [[ $(${CC:-gcc} --version) != *clang* ]] || counted= # gcov cannot read clang's counts.
 echo "make guard: building the working tree" >&2
-build . COUNTED="$counted" || refuse "the working tree does not compile"
+# make would not link again after a source was deleted, and old counts do not fit new objects.
+rm -rf build/guard
+build COUNTED="$counted" build/guard/zksim build/bytecode || refuse "the working tree does not compile"
+ln -sfn guard/zksim build/zksim
 
 options=(--output build/failures "${ranges[@]/#/--changed=}")
 if [ -n "$base" ]; then
