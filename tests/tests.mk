@@ -137,13 +137,13 @@ in_turn = failed=; for target in $(1); do \
 # $(call beside,TARGETS,TARGETS): two such rows at once, where one of them mostly waits.  The shell hides Ctrl-C from the first.
 beside = trap 'kill 0' INT; ($(call in_turn,$(1))) & ($(call in_turn,$(2))); status=$$?; wait $$! && [ $$status = 0 ]
 check-long: setup-slow
-	@$(call in_turn,long-tests determinism fuzz sanitized)
+	@$(call in_turn,long-tests determinism sanitized)
 long-tests:
 	@$(ONE_MAKE) test TIER=long
 
 # The tests with Apache's servers wait for timeouts.  They run in real time, so the parts that only compute get a lower priority.
 PARTS = $(patsubst make/%,%,$(filter make/%,$(call listed,slow)))
-COMPUTING := many-seeds unflawed-seeds all-sanitized all-builds long-fuzz
+COMPUTING := many-seeds unflawed-seeds all-sanitized all-builds all-linters long-fuzz
 # A test that has passed is not run again until one of these changes, or until all parts have passed.
 SOURCES_HASH = $(shell { echo '$(VERSION) $(APACHE_RELEASE) $(ONLY) $(UNFLAWED_SEEDS) $(OLD_PACKAGE) $(BUDGET)'; \
 	$(MANIFEST) tree; } | sha256sum | cut -c1-16)

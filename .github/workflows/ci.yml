@@ -12,7 +12,7 @@ jobs:
       fail-fast: false
       matrix:
         # These are the stages of .ci/run.
-        stage: [lint, long-tests, sanitized, fuzz, determinism]
+        stage: [lint, long-tests, sanitized, determinism]
     env:
       WERROR: 1
       CCACHE_DIR: /var/cache/ccache

@@ -1,5 +1,5 @@
 # The linters.  tests/tests.mk includes this file.
-.PHONY: lint format
+.PHONY: all-linters lint format
 
 format: setup-lint
 	@find protocol sim checker plots scenarios tests -name '*.[ch]' -not -path 'tests/data/*' \
@@ -10,6 +10,9 @@ LINT = LINT_CFLAGS='$(HOST_CFLAGS)' LINT_WARNINGS='$(filter-out -Werror,$(WARNIN
 	$(LINT_SECONDS:%=--seconds=%) $(FILES)
 lint: setup-lint
 	@$(LINT)
+all-linters: setup-lint
+	@$(LINT) --all
+	@tests/lint/self_test.sh
 lint-%: FORCE
 	@$(LINT) --linter=$*
 

@@ -2,6 +2,7 @@
 """Runs the linters of linters.py on what has not passed yet.  Call it by `make lint` or `make lint-NAME`.
 
 A pass is kept under a hash of the file, its headers, the linter's command and settings, and the tool's version.
+The slow linters get only the edited files, unless they are asked for.
 """
 import argparse
 import functools
@@ -95,10 +96,32 @@ def last_change(paths: Iterable[str]) -> float:
     return max(read(path).changed for path in paths if not os.path.isabs(path) and not path.startswith("build/"))
 
 
-def due_jobs(name: str, linter: Linter, wanted: list[str], passed: set[str]) -> list[Job]:
+@functools.cache
+def edited() -> set[str]:
+    """The files that differ from the upstream branch.  Without one, they are those that changed since the clone."""
+    upstream = shell("git merge-base HEAD '@{upstream}'")
+    commits = upstream.stdout if upstream.returncode == 0 else "HEAD " + output("git reflog --format=%H")
+    return set(output('git diff -z --name-only "$1" -- && git ls-files -z -o --exclude-standard',
+                      commits.split()[-1]).split("\0"))
+
+
+def covering_edits(files: list[str], c_options: str) -> list[str]:
+    """The edited ones among the files, and one file for each edited header that those do not include."""
+    chosen: list[str] = []
+    left = set(edited())
+    for file in sorted(files, key=lambda file: file not in edited()):
+        if not left.isdisjoint(with_headers(file, c_options)):
+            chosen.append(file)
+            left -= with_headers(file, c_options)
+    return chosen
+
+
+def due_jobs(name: str, linter: Linter, wanted: list[str], passed: set[str], takes_all: bool) -> list[Job]:
     files = files_of(linter.files)
     if not files:
         sys.exit(f"lint: {name} has no file; correct tests/lint/linters.py")
+    if linter.is_slow and not takes_all:
+        files = covering_edits(files, linter.c_options)
     due = []
     for group in [files] if linter.batch == TOGETHER else [[file] for file in files]:
         if wanted and set(wanted).isdisjoint(group):
@@ -130,6 +153,7 @@ def run(job: Job, deadline: float) -> str:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--linter", default="", help="only the linters whose names begin with this")
+    parser.add_argument("--all", action="store_true", help="the slow linters get all files, too")
     parser.add_argument("--seconds", type=float, default="inf", help="begin no job after this time")
     parser.add_argument("files", nargs="*", type=os.path.relpath, help="only these files")
     options = parser.parse_args()
@@ -144,7 +168,9 @@ def main() -> int:
     passed = set(PASSED.read_text(encoding="ascii").split())
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         list(pool.map(output, {linter.version for linter in linters.values()}))
-        jobs = [job for name, linter in linters.items() for job in due_jobs(name, linter, options.files, passed)]
+        takes_all = bool(options.all or options.linter or options.files)
+        jobs = [job for name, linter in linters.items()
+                for job in due_jobs(name, linter, options.files, passed, takes_all)]
         # Edited files come first, the latest edit before the others; then the files whose headers were edited.
         checkout = min((last_change(job.files) for job in jobs), default=0) + CHECKOUT_SECONDS
         jobs.sort(key=lambda job: [-max(last_change(paths), checkout) for paths in (job.files, job.inputs)])

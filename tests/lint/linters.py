@@ -13,6 +13,7 @@ class Linter(NamedTuple):
     reads: str = ""  # pathspecs of its settings, and of other files that decide each result
     version: str = ""  # the command that prints the tool's version
     c_options: str = ""  # with these, the compiler finds the headers of a file
+    is_slow: bool = False  # `make lint` runs it only on edited files
 
 
 def within(folders: str, pattern: str) -> str:
@@ -33,9 +34,17 @@ with open("tests/lint/older.txt", encoding="utf-8") as older:
 JAVA_USERS = "scenarios/*.java tests/java/*.java tests/apache/CuratorBugs.java"
 
 
-def tidy(files: str, c_options: str, checks: str = "") -> Linter:
-    return Linter(f'clang-tidy --quiet {checks} "$@" -- {c_options}', files, 1, "*.clang-tidy", "clang-tidy --version",
-                  c_options)
+NAMES = "readability-identifier-naming"
+
+
+def tidy(files: str, c_options: str, checks: str = f"-{NAMES}") -> Linter:
+    return Linter(f"clang-tidy --quiet '--checks={checks}' \"$@\" -- {c_options}", files, 1, "*.clang-tidy",
+                  "clang-tidy --version", c_options)
+
+
+def names(files: str, c_options: str) -> Linter:
+    """This one check takes as long as all of clang-tidy's others."""
+    return tidy(files, c_options, f"-*,{NAMES}")._replace(is_slow=True)
 
 
 CPPCHECK_SUPPRESSED = [
@@ -53,7 +62,7 @@ def cppcheck(files: str, c_options: str, options: str) -> Linter:
                "-D__x86_64__ --include=tests/lint/cppcheck.h "
                "--include=/usr/include/$(gcc -print-multiarch)/sys/queue.h "
                + "".join(f"--suppress={check} " for check in CPPCHECK_SUPPRESSED) + options + ' "$@"')
-    return Linter(command, files, 1, "tests/lint/cppcheck.h", "cppcheck --version", c_options)
+    return Linter(command, files, 1, "tests/lint/cppcheck.h", "cppcheck --version", c_options, is_slow=True)
 
 
 def mypy(files: str, batch: int = TOGETHER, options: str = "--ignore-missing-imports") -> Linter:
@@ -98,15 +107,17 @@ LINTERS = {
                               "checkstyle --version"),
     "java-javac": Linter('tests/lint/javac.sh "$@"', f"{JAVA_USERS} :!*/systems/*",
                          reads="sim/plugin/java tests/lint/javac.sh", version="javac -version && ls /usr/share/java"),
-    # cppcheck takes `.number = ++number` in an initialiser for two changes of one variable.
-    "cppcheck-scenarios": cppcheck("scenarios/*.c", SCENARIO_C, f"--suppress=unknownEvaluationOrder -I {RUNTIME}"),
     "tidy-scenarios": tidy("scenarios/*.c", SCENARIO_C),
     # CI compiles only a part of the product with clang, so its warnings are asked for here.
     "tidy-product": tidy(f"{within(PRODUCT, '*.c')} :!{RUNTIME}",
                          f"{HOSTED_C} {os.environ['LINT_WARNINGS']} -Wno-unknown-warning-option",
-                         "'--checks=clang-diagnostic-*'"),
+                         f"clang-diagnostic-*,-{NAMES}"),
     # tests/apache needs the headers of Apache's client, and is left to the compiler.
     "tidy-tests": tidy(f"tests/*.c {RUNTIME}/*.c {NO_FIXTURES} :!tests/apache", HOSTED_C),
+    "names-scenarios": names("scenarios/*.c", SCENARIO_C),
+    "names-hosted": names(f"*.c :!scenarios {NO_FIXTURES} :!tests/apache", HOSTED_C),
+    # cppcheck takes `.number = ++number` in an initialiser for two changes of one variable.
+    "cppcheck-scenarios": cppcheck("scenarios/*.c", SCENARIO_C, f"--suppress=unknownEvaluationOrder -I {RUNTIME}"),
     # The protocols in tests/data make mistakes on purpose.
     "cppcheck-hosted": cppcheck("*.c :!scenarios :!tests/compat :!tests/data/*/*", HOSTED_C, "-I."),
 }

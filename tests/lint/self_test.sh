@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# tests/cli/linters.sh: each linter finds a planted mistake, and fails on a file that it cannot parse.  A pass is kept
-# until one of its inputs changes.  This works in a copy of the sources.
+# tests/lint/self_test.sh: each linter finds a planted mistake, and fails on a file that it cannot parse.  A pass is
+# kept until one of its inputs changes.  This works in a copy of the sources.
 # shellcheck disable=SC2016 # the planted scripts are not expanded
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 2
@@ -32,6 +32,9 @@ for folder in checker tests scenarios; do
     finds cppcheck $folder/planted.c syntaxError 'int planted(void) {'
     finds tidy $folder/planted.c clang-diagnostic-error 'int planted(void) {'
     finds tidy $folder/planted.c bugprone-branch-clone 'int planted(int a) { if (a) { return 1; } else { return 1; } }'
+done
+for folder in checker tests scenarios; do
+    finds names $folder/planted.c readability-identifier-naming 'int Planted(void);'
 done
 finds tidy checker/planted.c clang-diagnostic-unused-const-variable 'static const int planted = 1;'
 finds format checker/planted.h -Wclang-format-violations 'int  planted;'
@@ -83,12 +86,26 @@ due() { expect "$1" "lint: $2 due" lint tidy 'checker/one.c checker/two.c' "${@:
 due 0 2
 touch checker/one.c && due 0 0
 echo 'int more(void);' >> checker/two.c && due 0 1
-echo 'int Inner(void);' > checker/inner.h && due 2 1 && due 2 1
+echo 'int inner(' > checker/inner.h && due 2 1 && due 2 1
 echo 'int inner(void);' > checker/inner.h && due 0 0
 echo '# edited' >> .clang-tidy && due 0 2 LINT_SECONDS=0 && due 0 2
 due 0 2 WARNINGS=-Wall
 printf '#!/bin/sh\necho another version\n' > "$scratch/bin/clang-tidy" && chmod +x "$scratch/bin/clang-tidy"
 PATH=$scratch/bin:$PATH due 0 2
 due 0 0
+
+# ---- the slow linters get what was edited ----
+commit() { git add . && git -c user.name=test -c user.email=test@example.org -c gc.auto=0 commit -q -m "$1"; }
+git reset -q --hard && git clean -qfd
+cat >> tests/lint/linters.py << 'END'
+LINTERS = {"names-hosted": LINTERS["names-hosted"]._replace(files="checker/*.c")}
+END
+plain() { expect "$1" "lint: $2 due" make -s -o setup-lint lint; }
+plain 0 0
+echo 'int Planted(void);' >> checker/finding.c && plain 2 1
+commit Planted && plain 2 1
+git branch -q upstream && git branch -q --set-upstream-to=upstream && plain 0 0
+git revert -n HEAD && git checkout -q HEAD tests/lint && plain 0 1 && plain 0 0
+echo 'int Planted(void);' >> checker/spec/spec.h && plain 2 1
 
 conclude linters
