@@ -45,6 +45,7 @@ guard
 expect_status 0 test "$(compiled)" = $edited
 expect 0 "$after" digest build/zksim
 expect 0 "$before" digest build/guard-base/build/zksim
+expect 0 "($(git rev-parse --short HEAD))" build/guard-base/build/zksim --version
 
 # The base is kept.
 guard

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # tests/tools/changes.sh [BUDGET [NAME...]]: runs `make guard` on each change of tests/data/changes and
 # tests/mutants/correct, in a copy of this tree.  Each gets the CPU time that two cores have in BUDGET seconds.
-# It prints each answer with its time, and checks it.  The first change also pays for a cold build, unless CCACHE_DIR has one.
+# It prints each answer with its time, and checks it.  The first change also pays for a cold build.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/expect.sh

@@ -45,6 +45,7 @@ reuse_objects() {
     git diff --quiet "$commit" -- Makefile || return 0
     comm -z -23 <(git ls-tree -r -z --name-only "$commit" | sort -z) \
         <(git diff -z --name-only --no-renames "$commit" | sort -z) | xargs -0 cp -a --parents -t $kept --
+    git archive "$commit" sim/cmd/package/archived | tar -x -m -C $kept # Only an archive's copy names the commit.
     cp -a "$objects" $kept/build
     rm -f "$kept/$objects/zksim"
 }
