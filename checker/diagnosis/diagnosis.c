@@ -12,6 +12,7 @@
 #include "checker/shrink/reruns/shrinking.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
+#include "sim/host/budget.h"
 #include "sim/host/lost.h"
 #include "sim/host/machine_share.h"
 #include "sim/host/pool.h"
@@ -198,7 +199,7 @@ static void find_smaller(const struct diagnosis_order *order, struct diagnosis *
                                   .keeps_settings = true,
                                   .keeps_smallest = true,
                                   .effort_max = SHRINK_QUICK_EFFORT,
-                                  .budget_us = EMERGENCY_US};
+                                  .budget_us = budget_counts_runs() ? 0 : EMERGENCY_US};
     struct shrink_outcome shrunk = {0};
     bool is_shrunk = shrinks_in_time(&shrink, &shrunk);
     if (is_shrunk && shrunk.faults > CAUSES_FAULTS_MOST) {

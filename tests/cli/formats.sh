@@ -5,8 +5,8 @@ set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 zksim=$(realpath "$1")
 source tests/support/expect.sh
-ZKSIM_BENCH_PERCENT=$(volume 2 100)
-export XDG_RUNTIME_DIR=$scratch ZKSIM_BENCH_PERCENT
+ZKSIM_TEST_BENCH_PERCENT=$(volume 2 100)
+export XDG_RUNTIME_DIR=$scratch ZKSIM_TEST_BENCH_PERCENT
 cp -r scenarios/labs/1-exactly-once/start "$scratch/student"
 cp tests/data/foreign/late-write.edn "$scratch"
 cd "$scratch" || exit 1

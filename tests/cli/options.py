@@ -66,8 +66,11 @@ def test_seeds():
 
 
 def test_time():
-    lines = piped("sweep short.scn other.scn --time 200ms --format json").stdout
-    *runs, summary = map(json.loads, lines.splitlines())
+    for seconds in 0.2, 2, 20:  # A busy machine needs longer for two runs.
+        lines = piped(f"sweep short.scn other.scn --time {seconds}s --format json").stdout
+        *runs, summary = map(json.loads, lines.splitlines())
+        if len(runs) >= 2:
+            break
     begun = sorted(run["seed"] for run in runs + summary.get("unfinished", []))
     check(begun == [1 + turn // 2 for turn in range(len(begun))] and len(runs) >= 2, "the scenarios take no turns")
     check(summary["complete"] and summary["parts"][0]["last_seed"] == begun[-1], summary)
@@ -101,7 +104,9 @@ def test_terminal():
     check("\033" not in on_terminal("run short.scn --format json"), "JSON has colour")
     check(re.search(r"ac-agreement is \033\[1;31mviolated", on_terminal("run 3pc-partition")), "a violation")
     check(on_terminal("explore other.scn --states 50 --defaults off").count("unknown") == 2, "a cut search has one line and its last")
-    check(re.search(r"\r\[[#.]{20}\] 1 s  \d+ runs?, ", on_terminal("sweep short.scn --time 1500ms")), "progress")
+    # A busy machine may show no progress in the last half second.
+    sweeps = (on_terminal(f"sweep short.scn --time {seconds}.5s") for seconds in (1, 4, 20))
+    check(any(re.search(r"\r\[[#.]{20}\] [1-9]\d* s  \d+ runs?, ", text) for text in sweeps), "progress")
     names = on_terminal("list scenarios")
     check(re.search(r"^recipes/lock ", names, re.MULTILINE) and ".scn " in piped("list scenarios").stdout, names)
 

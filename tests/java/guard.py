@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """tests/java/guard.py ZKSIM: guard aims at the lines in which two jars differ.
 
-A second of --cpu stands for one run here; see server_jar.py.
+A second of --cpu stands for one run here; see docs/internals/testing.md.
 """
 import json
 import os
@@ -9,11 +9,12 @@ import re
 import shlex
 import sys
 from pathlib import Path
+from unittest import mock
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
 from harness import TOP, check, run_tests
 from programs import FOLDER, call, has
-from server_jar import COUNTS_RUNS, JAR, edited
+from server_jar import JAR, edited
 
 TRIFLE = "servers 1\nclients 1\nworkload register rate=10/s\nrun for 1s\nexpect all guarantees\n"
 # The library's has a hold that the fixed jar never reaches, and guard then draws no conclusion.
@@ -49,7 +50,7 @@ def write_library():
 
 
 def guard(status, *arguments):
-    return call(status, "guard", "--base", JAR, "-j1", "--no-shrink", *arguments, **COUNTS_RUNS)
+    return call(status, "guard", "--base", JAR, "-j1", "--no-shrink", *arguments)
 
 
 def test_a_drawn_scenario_shows_what_broke():
@@ -103,7 +104,9 @@ def test_a_known_bug_comes_and_goes():
 
 
 def test_a_small_budget_still_compares():
-    result = answer(0, f"--apache={JAR}", "--cpu=1ms")
+    """No machine has enough in a millisecond, so this budget can be real CPU time."""
+    with mock.patch.dict(os.environ, ZKSIM_TEST_COUNTS_RUNS="0"):
+        result = answer(0, f"--apache={JAR}", "--cpu=1ms")
     check(result["comparison"] and any("--cpu" in note for note in result["notes"]), result)
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
 from harness import IS_SLOW, check, needs, run_tests, volume, with_seed
 from programs import FOLDER, call, has, write
-from server_jar import COUNTS_RUNS, JAR, add_libraries, edited, source_tree
+from server_jar import JAR, add_libraries, edited, source_tree
 
 APACHE = f"--apache={JAR}"
 CALM = ("servers 3", "clients 1", "set tickTime 500ms", "workload mixed rate=5/s")
@@ -24,7 +24,7 @@ def scenario(*lines):
 
 def guard(status, *arguments, runs=1):
     """A suspect gets 20 more runs, which suffice to confirm it."""
-    return call(status, "guard", "-j1", "--only=chaos,scenarios", f"--cpu={runs}s", *arguments, **COUNTS_RUNS)
+    return call(status, "guard", "-j1", "--only=chaos,scenarios", f"--cpu={runs}s", *arguments)
 
 
 def test_run_and_history():
@@ -45,14 +45,14 @@ def test_guard_has_the_gaps_that_it_has_without_jars():
     name = scenario(*CALM, "at 1s crash leader for 1s", "at 500ms restart server 1", "quiet from 3s", "run for 6s",
                     rule, "expect all guarantees")
     for jars in (), (APACHE, "--base", JAR):
-        text = call(1, "guard", name, "-j1", "--only=scenarios", "--cpu=1s", *jars, **COUNTS_RUNS)
+        text = call(1, "guard", name, "-j1", "--only=scenarios", "--cpu=1s", *jars)
         has(text, ": incomplete", f"'{rule}' had nothing to check", "restart server 1")
 
 
 def test_guard_names_a_scenario_that_never_passes():
     needs(IS_SLOW)
     name = scenario("servers 1", "clients 1", "script client 1: get /a, at 20s get /b => ok", "run for 2s")
-    has(call(1, "guard", name, "-j1", "--only=scenarios", "--cpu=3s", "--strict", APACHE, "--base", JAR, **COUNTS_RUNS),
+    has(call(1, "guard", name, "-j1", "--only=scenarios", "--cpu=3s", "--strict", APACHE, "--base", JAR),
         ": incomplete", "never passed with the new jar")
 
 

@@ -63,7 +63,8 @@ def test_a_search_cuts_even_its_first_run():
     text = cut_text(1, "seed 7, without", "explore", "long.scn", f"--apache={JAR}", "--crashes=1", "--seed=7")
     check("as expected" not in has(text, "incomplete, after 0 runs"), text)
     write("while True: zk.exists('/')", seconds=86400)
-    found = answer("explore", "app.scn", "--time=0.3s", "--shard=1/1")
+    found = with_enough_time(
+        lambda time: (last := answer("explore", "app.scn", time, "--shard=1/1"))["unfinished"] and last)
     check(found["unfinished"] == [{"seed": 1, "lines": ""}] and found["end_reason"] == "time", found)
     (FOLDER / "shard.json").write_text(json.dumps(found))
     has(call(1, "merge", "shard.json"), "shard 1/1 ended early")

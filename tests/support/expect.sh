@@ -11,6 +11,7 @@ watch_sanitizers "$tally"
 export XDG_CACHE_HOME=$PWD/build/test-cache
 # Hundreds of tests make a run fail on purpose.  Those about its diagnosis unset this.
 export ZKSIM_DIAGNOSIS=none
+export ZKSIM_TEST_COUNTS_RUNS=1 # docs/internals/testing.md says what it does
 # Failures are printed here, because the script may have redirected or captured stderr.
 exec {complaints}>&2
 

@@ -21,6 +21,7 @@ IS_SLOW = os.environ.get("ZKSIM_SLOW") in ("1", "2")
 SEEDS_TRIED = 60
 # Hundreds of tests make a run fail on purpose.  Those about its diagnosis remove this.
 os.environ["ZKSIM_DIAGNOSIS"] = "none"
+os.environ["ZKSIM_TEST_COUNTS_RUNS"] = "1"  # docs/internals/testing.md says what it does
 
 
 def volume(in_ci, weekly):

@@ -9,8 +9,6 @@ from java import compile_java, jars, jdk
 from programs import FOLDER
 
 JAR = Path("/usr/share/java/zookeeper.jar")
-# With this variable, guard charges a second for each run of a jar.  So -j1 --cpu=30s is the same search on any machine.
-COUNTS_RUNS = {"ZKSIM_TEST_COUNTS_RUNS": "1"}
 
 
 def add_libraries(folder):

@@ -372,7 +372,7 @@ void guard_search_jars(struct guard *guard, int64_t reserve_us)
                                              .take = take,
                                              .progress = show_progress}};
     /* Measured time chooses the runs, so tests need this to get the same search on each machine. */
-    guard->counts_runs = guard->counts_cpu && g_getenv("ZKSIM_TEST_COUNTS_RUNS") != NULL;
+    guard->counts_runs = guard->counts_cpu && budget_counts_runs();
     double before = guard_cpu_seconds(guard);
     guard->jars->next_fresh = guard->seed + FRESH_SEEDS;
     campaign_run(&search.campaign);

@@ -4,10 +4,10 @@
 
 #include "sim/cmd/cli/command.h"
 
-/* How much of `whole` a benchmark does: all of it, unless a test of the output sets ZKSIM_BENCH_PERCENT. */
+/* How much of `whole` a benchmark does: all of it, unless a test of the output sets ZKSIM_TEST_BENCH_PERCENT. */
 static inline uint32_t bench_amount(uint32_t whole)
 {
-    const char *text = g_getenv("ZKSIM_BENCH_PERCENT");
+    const char *text = g_getenv("ZKSIM_TEST_BENCH_PERCENT");
     uint64_t percent = text == NULL ? 100 : g_ascii_strtoull(text, NULL, 10);
     return (uint32_t)((whole * CLAMP(percent, 1, 100) + 99) / 100);
 }

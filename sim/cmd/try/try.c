@@ -11,6 +11,7 @@
 #include "sim/cmd/cli/seeds.h"
 #include "sim/cmd/failures/follow_up.h"
 #include "sim/cmd/try/try_report.h"
+#include "sim/host/budget.h"
 #include "sim/host/interrupt.h"
 #include "sim/host/terminal.h"
 #include "sim/plugin/exec/jdk.h"
@@ -91,7 +92,7 @@ static bool tell_failure(const struct try_trial *trial, const struct try_note *f
                                        .jobs = trial->asked.jobs,
                                        .keeps_smallest = true,
                                        .effort_max = has_many_faults ? SHRINK_EFFORT : SHRINK_QUICK_EFFORT,
-                                       .budget_us = SHRINK_US,
+                                       .budget_us = budget_counts_runs() ? 0 : SHRINK_US,
                                        .progress = show_shrinking};
     struct follow_up found = {.order = order, .effort = effort};
     terminal_progress(PROGRESS_UNKNOWN, "shrinking");

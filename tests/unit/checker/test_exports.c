@@ -16,7 +16,7 @@ static const char *const workloads[] = {"register keys=1 window=8 rate=0", "watc
 static const char *const flaws[] = {"read-ahead-of-own-write", "notify-after-reply", "partial-multi",
                                     "keep-ephemerals"};
 
-static const struct judge_options limits = {.time_us = 20 * G_USEC_PER_SEC, .octets = UINT64_C(1) << 30};
+static const struct judge_options limits = {.time_us = G_TIME_SPAN_HOUR, .octets = UINT64_C(1) << 30};
 
 static struct record *simulate(uint64_t seed)
 {

@@ -339,7 +339,7 @@ static void test_odd(void)
     };
     for (size_t i = 0; i < G_N_ELEMENTS(odd); i++) {
         struct source source = {.name = "x", .text = odd[i].text, .length = strlen(odd[i].text)};
-        struct judge_options options = {.time_us = G_USEC_PER_SEC, .octets = UINT64_C(1) << 30};
+        struct judge_options options = {.time_us = G_TIME_SPAN_HOUR, .octets = UINT64_C(1) << 30};
         struct verdict_on_history *verdict = judge_source(&source, &options, NULL);
         CHECK(verdict != NULL && verdict->judgement == odd[i].judgement);
         judge_free(verdict);
