@@ -170,7 +170,7 @@ def test_changed_payloads():
     for words in (WALKS, ("explore/3pc-partition", "--order=pct", "--walks=20"),
                   ("app.scn", "--lost-answers=1", "--keep-going")):
         files, statuses = make_shards(2, *words), set()
-        for seed in range(volume(50, 1500)):
+        for seed in range(volume(100, 1500)):
             draw = random.Random(seed)
             draw.shuffle(files)
             payload = payload_of(files[0])

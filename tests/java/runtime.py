@@ -52,9 +52,10 @@ def test_correct_programs():
     with contextlib.closing(sqlite3.connect(FOLDER / "app.db")) as history:
         passed = history.execute("SELECT count(*) FROM v_observations WHERE observation = 'passes'").fetchone()[0]
     check(passed == sum(2 * len(cases_of(name)) for name in names) + len(cases_of("State")), f"{passed} cases have passed")
-    # Each of those runs had a new JVM.  Here they follow others in one.
-    lines = call(0, "sweep", "app.scn", f"--seeds=1..{len(fresh) + 1}", "-j1", "--format=json").splitlines()
-    check([json.loads(line)["digest"] for line in lines[1:len(fresh) + 1]] == fresh, "the digests differ")
+    # Each of those runs had a new JVM.  With -j1 they follow others in one.
+    for jobs in "-j1", "-j2":
+        lines = call(0, "sweep", "app.scn", f"--seeds=1..{len(fresh) + 1}", jobs, "--format=json").splitlines()
+        check([json.loads(line)["digest"] for line in lines[1:len(fresh) + 1]] == fresh, f"other digests with {jobs}")
     check([path.name for path in (FOLDER / "tree").rglob("*")] == ["real", "file"], "a copy has changed the real disk")
 
 

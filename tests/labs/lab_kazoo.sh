@@ -107,7 +107,8 @@ if is_slow; then
     sed -i 's/^program 2/program 16/; /^at/d' lab/loops.scn
     expect 0 "probably in an endless loop (graded.py:$(sed -n '/while DOES/=' class/ann/graded.py), in <module>)" grade --time 20s
     expect 0 'logs: not run' cat grades/ann.txt
-    expect 0 'has used up its 1 s of CPU time' grade --time 1s
+    sed -i 's/^program 16/program 4/' lab/loops.scn # Starting so many would use up these limits.
+    expect 0 'has used up its 3 s of CPU time' grade --time 3s
     expect 0 'more than 6 s of CPU time in all' grade --total-time 6s # with the interpreter that was killed
 
     # The solutions get all points in the sandbox, and a class may mix their labs with one in C.

@@ -35,7 +35,6 @@ fi
 
 # The library's variables and memory are the node's own: what is explored, restored and done again ends in the same states.
 sed "s,^protocol .*,protocol $PWD/$folder/libraft.c,; /disk-failures/d; /^expect/d" $folder/explore/failed-write.scn > "$scratch/whole.scn"
-sed -i "s/timeouts 4/timeouts $(volume 3 4)/" "$scratch/whole.scn"
 explored() { "$zksim" explore "$scratch/whole.scn" "$@" | sed -n 's/^  states  *\([0-9]* distinct\).*/\1/p'; }
 states=$(explored)
 for way in --run-every-step -j2; do

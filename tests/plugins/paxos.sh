@@ -21,9 +21,9 @@ finds paxos-restart no-fsync
 
 if is_slow; then
     completes paxos-restart
-    # A plan can bound at most 8 delays, so 9 stands for the whole space, which takes six times as long.
-    delays=$(volume 4 9)
-    completes paxos-race --delays "${delays/9/any}"
+    delays=4 # The whole space takes six times as long.
+    [ "$ZKSIM_SLOW" != 2 ] || delays=any
+    completes paxos-race --delays $delays
     seeds=$(volume 20 1000)
     expect 0 "$seeds runs, 0 not as expected" "$zksim" sweep $folder/paxos.scn --seeds "1..$seeds" -j 1
     for flaw in no-fsync takes-first-value counts-twice; do

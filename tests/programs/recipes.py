@@ -63,7 +63,7 @@ def write(*lines, program=""):
 def check_shrinking(name, seed, effort=1, is_quick=True):
     """Chaos finds the failure with this seed, and shrink finds its cause.  Returns the small scenario."""
     failure, cause = FAULTS[name]
-    options = [f"--effort={volume(effort, 100)}"] + ["--quick"] * is_quick
+    options = [f"--effort={volume(effort, 100)}"] + ["--quick"] * (is_quick and os.environ.get("ZKSIM_SLOW") != "2")
     small = zksim("shrink", "programs/" + name, "--seed", seed, "-j1", *options)
     faults = faults_of(small)
     check(failure in small and len(faults) <= 3 and re.search(cause, "".join(faults)), small)
