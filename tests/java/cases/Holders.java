@@ -43,9 +43,10 @@ final class Holders {
 
     /** With arguments, each kind would need its own JVM or class loader, which takes seconds. */
     private static String[] readKind() throws Exception {
-        try (ZooKeeper handle = new ZooKeeper("zk:2181", 6000, event -> { })) {
-            return new String(handle.getData("/kind", false, null), StandardCharsets.UTF_8).split(" ");
-        }
+        ZooKeeper handle = new ZooKeeper("zk:2181", 6000, event -> { });
+        byte[] kind = handle.getData("/kind", false, null);
+        handle.close();
+        return new String(kind, StandardCharsets.UTF_8).split(" ");
     }
 
     private static void hold(CuratorFramework client, String recipe, boolean goesOn) throws Exception {
