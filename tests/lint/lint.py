@@ -105,11 +105,11 @@ def edited() -> set[str]:
                       commits.split()[-1]).split("\0"))
 
 
-def covering_edits(files: list[str], c_options: str) -> list[str]:
-    """The edited ones among the files, and one file for each edited header that those do not include."""
+def covering(paths: set[str], files: list[str], c_options: str) -> list[str]:
+    """The files that are among the paths, and one file for each header among them that those do not include."""
     chosen: list[str] = []
-    left = set(edited())
-    for file in sorted(files, key=lambda file: file not in edited()):
+    left = set(paths)
+    for file in sorted(files, key=lambda file: file not in paths):
         if not left.isdisjoint(with_headers(file, c_options)):
             chosen.append(file)
             left -= with_headers(file, c_options)
@@ -120,8 +120,10 @@ def due_jobs(name: str, linter: Linter, wanted: list[str], passed: set[str], tak
     files = files_of(linter.files)
     if not files:
         sys.exit(f"lint: {name} has no file; correct tests/lint/linters.py")
-    if linter.is_slow and not takes_all:
-        files = covering_edits(files, linter.c_options)
+    if wanted and linter.c_options:
+        wanted = files = covering(set(wanted), files, linter.c_options)
+    elif linter.is_slow and not takes_all:
+        files = covering(edited(), files, linter.c_options)
     due = []
     for group in [files] if linter.batch == TOGETHER else [[file] for file in files]:
         if wanted and set(wanted).isdisjoint(group):
@@ -154,26 +156,27 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--linter", default="", help="only the linters whose names begin with this")
     parser.add_argument("--all", action="store_true", help="the slow linters get all files, too")
-    parser.add_argument("--seconds", type=float, default="inf", help="begin no job after this time")
+    parser.add_argument("--seconds", type=float, default="inf", help="begin jobs only for this long")
     parser.add_argument("files", nargs="*", type=os.path.relpath, help="only these files")
     options = parser.parse_args()
-    deadline = time.monotonic() + options.seconds
     linters = {name: linter for name, linter in LINTERS.items() if name.startswith(options.linter)}
     if not linters:
         parser.error(f"no linter is called {options.linter}; there are {', '.join(LINTERS)}")
     for file in set(options.files).difference(*(files_of(linter.files) for linter in linters.values())):
-        parser.error(f"{file} is no file of these linters")
+        if not any(covering({file}, files_of(linter.files), linter.c_options) for linter in linters.values()):
+            parser.error(f"{file} is no file of these linters")
     PASSED.parent.mkdir(parents=True, exist_ok=True)
     PASSED.touch()
     passed = set(PASSED.read_text(encoding="ascii").split())
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         list(pool.map(output, {linter.version for linter in linters.values()}))
-        takes_all = bool(options.all or options.linter or options.files)
+        takes_all = bool(options.all or options.linter)
         jobs = [job for name, linter in linters.items()
                 for job in due_jobs(name, linter, options.files, passed, takes_all)]
         # Edited files come first, the latest edit before the others; then the files whose headers were edited.
         checkout = min((last_change(job.files) for job in jobs), default=0) + CHECKOUT_SECONDS
         jobs.sort(key=lambda job: [-max(last_change(paths), checkout) for paths in (job.files, job.inputs)])
+        deadline = time.monotonic() + options.seconds
         results = list(pool.map(functools.partial(run, deadline=deadline), jobs))
     left = f", {results.count('left')} left for later" if "left" in results else ""
     print(f"lint: {len(jobs)} due, {results.count('passed')} passed, {results.count('failed')} failed{left}")

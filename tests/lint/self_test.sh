@@ -107,5 +107,6 @@ commit Planted && plain 2 1
 git branch -q upstream && git branch -q --set-upstream-to=upstream && plain 0 0
 git revert -n HEAD && git checkout -q HEAD tests/lint && plain 0 1 && plain 0 0
 echo 'int Planted(void);' >> checker/spec/spec.h && plain 2 1
+expect 2 "'Planted'" make -s -o setup-lint lint FILES=checker/spec/spec.h LINT_SECONDS=0.2
 
 conclude linters
