@@ -648,7 +648,7 @@ static const struct advice *of_servers(const struct finding *finding)
         }
         const struct fault_row *fault = record_fault_at(record, (size_t)evidence->row);
         const struct period since = {fault->time_ns, finding_harm_ns(finding)};
-        if (fault_replaces_disk(fault->kind) && record_node_at(record, fault->node)->is_server &&
+        if (fault_is(fault->kind, FAULT_REPLACES_DISK) && record_node_at(record, fault->node)->is_server &&
             !has_said(record, fault->node, OBSERVE_FOLLOWING, since)) {
             return &keep_disks;
         }

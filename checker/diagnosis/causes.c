@@ -496,8 +496,8 @@ static bool needs_no_fault(const struct record *record, const GArray *factors)
     bool needs_none = true;
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *row = record_fault_at(record, i);
-        needs_none &=
-            row->is_end || row->kind == FAULT_EXIT || (row->origin == ORIGIN_SCENARIO && fault_is_injected(row->kind));
+        needs_none &= row->is_end || row->kind == FAULT_EXIT ||
+                      (row->origin == ORIGIN_SCENARIO && !fault_is(row->kind, FAULT_BY_ITSELF));
     }
     for (guint i = 0; i < factors->len; i++) {
         const struct factor *factor = factor_at(factors, i);

@@ -94,9 +94,8 @@ static bool see_fault(struct walk *walk, const struct fault_row *fault)
         return false;
     }
     bool restarts = walk->servers[fault->node].recovered_seq > fault->seq;
-    meet(walk, DIFFERENCE_UNSYNCED_FILES, restarts && (fault->kind == FAULT_KILL || fault->kind == FAULT_TORN_TAIL));
-    meet(walk, DIFFERENCE_DAMAGED_FILES,
-         fault->kind == FAULT_FLIP_BIT || fault->kind == FAULT_DISK_FULL || fault->kind == FAULT_FSYNC_FAIL);
+    meet(walk, DIFFERENCE_UNSYNCED_FILES, restarts && fault_is(fault->kind, FAULT_LOSES_POWER));
+    meet(walk, DIFFERENCE_DAMAGED_FILES, fault_is(fault->kind, FAULT_DAMAGES_FILE | FAULT_FAILS_DISK));
     meet(walk, DIFFERENCE_SYNCHRONISATION, fault->kind == FAULT_DISK_STALL && walk->stepped_down_seq > fault->seq);
     return restarts;
 }

@@ -39,10 +39,10 @@ static void strike(void *context, const struct fault_row *row)
     }
     struct marking *at = context;
     struct marked_server *server = &at->servers[row->node];
-    if (fault_replaces_disk(row->kind)) { /* what a bug did to the old disk explains nothing of the new one */
+    if (fault_is(row->kind, FAULT_REPLACES_DISK)) { /* what a bug did to the old disk explains nothing of the new one */
         *server = (struct marked_server){.release = server->release};
     }
-    server->has_damaged_snapshot |= row->kind == FAULT_FLIP_BIT && row->value == FILE_SNAPSHOT;
+    server->has_damaged_snapshot |= fault_is(row->kind, FAULT_DAMAGES_FILE) && row->value == FILE_SNAPSHOT;
     server->has_failed_fsync |= row->kind == FAULT_FSYNC_FAIL;
     server->had_full_disk |= row->kind == FAULT_DISK_FULL;
     if (row->kind == FAULT_EXIT) {
@@ -59,7 +59,7 @@ static void strike(void *context, const struct fault_row *row)
         server->has_died_behind |= at->latest > server->logged;
     }
     server->held_ns = 0;
-    server->has_crashed = row->kind != FAULT_KILL && row->kind != FAULT_TORN_TAIL;
+    server->has_crashed = !fault_is(row->kind, FAULT_LOSES_POWER);
     if (!server->has_crashed) {
         server->has_lost_power = true;
         lose(&server->unsynced.rewritten, &server->lost.rewritten, row->time_ns);

@@ -94,7 +94,7 @@ static void suffer(void *context, const struct fault_row *row)
     if (fault_is(row->kind, FAULT_CLASS_TRAFFIC)) {
         touch_links(calm, row, row->a, row->b);
         touch_links(calm, row, row->b, row->a);
-    } else if (row->node >= 0 && (fault_ends_process(row->kind) || row->kind == FAULT_RESTART)) {
+    } else if (row->node >= 0 && fault_changes_life(row->kind)) {
         touch(calm, row->node, MACHINE, row->time_ns, row->time_ns);
     }
 }
@@ -215,7 +215,7 @@ bool calm_is_broken(const struct history *history, int64_t now_ns)
     const struct record *record = history->record;
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *row = record_fault_at(record, i);
-        bool is_step = row->kind == FAULT_CLOCK_JUMP || row->kind == FAULT_CLOCK_OFFSET;
+        bool is_step = fault_is(row->kind, FAULT_STEPS_CLOCK);
         if (record->run.simulation < FIRST_SIMULATION || (row->time_ns <= now_ns && !is_step)) {
             return true;
         }

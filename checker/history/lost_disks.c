@@ -15,7 +15,7 @@ static bool is_of_server(const struct history *history, const struct fault_row *
 
 static bool is_lost_disk(const struct fault_row *fault)
 {
-    return fault_replaces_disk(fault->kind) || (fault->kind == FAULT_OLD_DISK && fault->peer >= 0);
+    return fault_is(fault->kind, FAULT_REPLACES_DISK) || (fault->kind == FAULT_OLD_DISK && fault->peer >= 0);
 }
 
 /* A loaded disk was old from the start, whenever that is noticed. */
@@ -52,7 +52,7 @@ bool lost_disks_precede(const struct history *history, const struct establishmen
 {
     uint64_t established = observation_at(history, leader->observation)->seq;
     for (guint i = 0; i < history->record->faults->len && record_fault_at(history->record, i)->seq < established; i++) {
-        if (fault_replaces_disk(record_fault_at(history->record, i)->kind) &&
+        if (fault_is(record_fault_at(history->record, i)->kind, FAULT_REPLACES_DISK) &&
             is_of_server(history, record_fault_at(history->record, i))) {
             return election_of(history, leader)->seq > seq;
         }

@@ -52,11 +52,11 @@ bool shrink_drop_chunks(struct shrink *shrink, guint size, uint64_t seeds)
     return any;
 }
 
-static guint drop_kind(struct plan *plan, enum fault_kind kind)
+static guint drop_kinds(struct plan *plan, uint64_t kinds)
 {
     guint before = plan->faults->len;
     for (guint i = before; i-- > 0;) {
-        if (shrink_fault_at(plan, i)->fault.kind == kind) {
+        if ((FAULT_BIT(shrink_fault_at(plan, i)->fault.kind) & kinds) != 0) {
             g_array_remove_index(plan->faults, i);
         }
     }
@@ -70,8 +70,7 @@ bool shrink_drop_kinds(struct shrink *shrink)
     for (bool again = !shrink->keeps_ends; again && !shrink_is_over(shrink); any |= again) {
         GPtrArray *batch = shrink_batch_new();
         for (unsigned kind = FAULT_NONE + 1; kind < FAULT_KIND_COUNT; kind++) {
-            if (drop_kind(shrink_add_candidate(shrink, batch), (enum fault_kind)kind) * 16 <
-                shrink->plan->faults->len) {
+            if (drop_kinds(shrink_add_candidate(shrink, batch), FAULT_BIT(kind)) * 16 < shrink->plan->faults->len) {
                 g_ptr_array_remove_index(batch, batch->len - 1);
             }
         }
@@ -84,12 +83,9 @@ bool shrink_drop_kinds(struct shrink *shrink)
 void shrink_drop_clocks(struct shrink *shrink)
 {
     GPtrArray *batch = shrink_batch_new();
-    for (int with_drift = 1; with_drift >= 0; with_drift--) { /* only a drift changes when anything happens */
-        struct plan *plan = shrink_add_candidate(shrink, batch);
-        drop_kind(plan, FAULT_CLOCK_OFFSET);
-        drop_kind(plan, FAULT_CLOCK_JUMP);
-        drop_kind(plan, with_drift ? FAULT_CLOCK_DRIFT : FAULT_NONE);
-    }
+    drop_kinds(shrink_add_candidate(shrink, batch), faults_that_are(FAULT_CLASS_CLOCK));
+    /* Only a drift changes when anything happens. */
+    drop_kinds(shrink_add_candidate(shrink, batch), faults_that_are(FAULT_STEPS_CLOCK));
     shrink_improve(shrink, batch, 0);
 }
 

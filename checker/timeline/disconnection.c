@@ -54,9 +54,9 @@ static char *words_of_fault(const struct record *record, const struct fault_row 
         g_autofree char *words = record_copy(record, exit_words(record, row));
         return g_strdup_printf("because that server had exited (%s)", words);
     }
-    return g_strdup(row->kind == FAULT_RESET  ? "because the network had reset it"
-                    : row->kind == FAULT_KILL ? "because that server had lost its power"
-                                              : "because that server had crashed");
+    return g_strdup(row->kind == FAULT_RESET                 ? "because the network had reset it"
+                    : fault_is(row->kind, FAULT_LOSES_POWER) ? "because that server had lost its power"
+                                                             : "because that server had crashed");
 }
 
 static char *words_of_step(const struct stay *stay, const struct observation_row *row)

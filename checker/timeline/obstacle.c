@@ -410,9 +410,9 @@ static bool lacks_leader(const struct scene *scene)
     if (timeline->leader_end != NULL) {
         int32_t kind = timeline->leader_end->kind;
         say_one(scene, "the leader ", leader,
-                kind == FAULT_CRASH  ? " had crashed"
-                : kind == FAULT_EXIT ? " had ended itself"
-                                     : " had lost power");
+                fault_is(kind, FAULT_LOSES_POWER) ? " had lost power"
+                : kind == FAULT_EXIT              ? " had ended itself"
+                                                  : " had crashed");
         if (kind == FAULT_EXIT) {
             gsize at = scene->obstacle->text->len;
             say(scene, " (");

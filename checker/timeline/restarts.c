@@ -15,7 +15,7 @@ static GArray **find_absences(const struct record *record)
     GArray **by_node = g_new0(GArray *, record->nodes->len + 1);
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *fault = record_fault_at(record, i);
-        if (fault->node < 0 || (!fault_ends_process(fault->kind) && fault->kind != FAULT_RESTART)) {
+        if (fault->node < 0 || !fault_changes_life(fault->kind)) {
             continue;
         }
         if (by_node[fault->node] == NULL) {

@@ -48,7 +48,7 @@ static void end_role(struct timeline *timeline, int32_t node, const struct fault
 
 static void change_node(struct timeline *timeline, struct node_condition *node, const struct fault_row *fault)
 {
-    if (fault_ends_process(fault->kind) || fault->kind == FAULT_RESTART) {
+    if (fault_changes_life(fault->kind)) {
         node->end = fault->kind == FAULT_RESTART ? NULL : fault;
         end_role(timeline, fault->node, node->end, NULL);
         node->is_paused = false;
@@ -56,7 +56,7 @@ static void change_node(struct timeline *timeline, struct node_condition *node, 
         node->role = LOOK_USUAL;
         node->own_state = 0;
         node->server = -1;
-    } else if (fault->kind == FAULT_PAUSE || fault->kind == FAULT_RESUME) {
+    } else if (fault_is(fault->kind, FAULT_PAUSES) || fault->kind == FAULT_RESUME) {
         node->is_paused = !fault->is_end;
     } else if (fault->kind == FAULT_DISK_FULL || fault->kind == FAULT_DISK_FREE) {
         node->is_full = !fault->is_end;
@@ -266,7 +266,7 @@ const char *timeline_fault_remark(const struct record *record, const struct faul
     timeline_advance(timeline, fault->time_ns - 1);
     bool leads = fault->node >= 0 && timeline->leader == fault->node && timeline->nodes[fault->node].serves;
     timeline_free(timeline);
-    if (fault->kind == FAULT_KILL) {
+    if (fault_is(fault->kind, FAULT_LOSES_POWER)) {
         return leads ? " (a power loss that hits the leader)" : " (a power loss)";
     }
     return leads ? " (it hits the leader)" : "";

@@ -206,7 +206,7 @@ static char *describe_effect(const struct record *record, const struct fault_row
     g_string_append(text, fault->b.length > 0 ? " |" : "");
     add_names(text, record, fault->b);
     add_fault_value(text, info->unit, fault->value);
-    if (fault_is_of_threads(fault->kind)) {
+    if (fault_is(fault->kind, FAULT_OF_THREADS)) {
         g_autofree char *hold = record_copy(record, fault->argument);
         g_string_append_printf(text, " %s", fault->is_end ? "0" : hold);
     }
@@ -280,7 +280,7 @@ char *diagram_describe_fault_briefly(const struct record *record, const struct f
                           : g_strdup_printf("restart %s", name);
     }
     if (fault->origin == ORIGIN_SCENARIO && (info->unit == FAULT_UNIT_NONE || info->unit == FAULT_UNIT_PORT) &&
-        fault_is_injected(fault->kind)) {
+        !fault_is(fault->kind, FAULT_BY_ITSELF)) {
         return describe_effect(record, fault);
     }
     g_autofree char *text = g_strchomp(diagram_describe_fault(record, fault));

@@ -56,7 +56,7 @@ static uint64_t last_known_open(const struct record *record, const struct messag
 
 static bool may_drop(const struct record *record, const struct fault_row *fault, const struct message_row *message)
 {
-    if (fault->kind == FAULT_HEAL || fault->kind == FAULT_PAUSE || fault->kind == FAULT_RESUME) {
+    if (fault->kind == FAULT_HEAL || fault_is(fault->kind, FAULT_PAUSES) || fault->kind == FAULT_RESUME) {
         return false;
     }
     if (node_ranges_next(record, fault->b, 0) >= 0) {

@@ -372,7 +372,7 @@ static void tell_fault(struct teller *teller, const struct fault_row *row)
         bool is_server = g_array_index(teller->data->record->nodes, struct node_row, row->node).is_server;
         *life = (struct life){.class_name = "usual",
                               .role = page_text(teller->data, is_server ? "starts" : "has restarted")};
-    } else if (row->kind != FAULT_PAUSE && row->kind != FAULT_RESUME) {
+    } else if (!fault_is(row->kind, FAULT_PAUSES) && row->kind != FAULT_RESUME) {
         return;
     }
     tell_role(teller, row->node);

@@ -19,18 +19,12 @@ static const struct fault_row *fault_at(const struct story *story, guint index)
 
 static bool stops(const struct fault_row *fault)
 {
-    return fault_ends_process(fault->kind) || fault->kind == FAULT_PAUSE;
+    return fault_is(fault->kind, FAULT_CLASS_STOP | FAULT_PAUSES);
 }
 
 static bool is_of_links(const struct fault_row *fault)
 {
-    return fault_is(fault->kind, FAULT_CLASS_CUT) || fault_is(fault->kind, FAULT_CLASS_LINK);
-}
-
-/* Such a fault takes effect at a later request. */
-static bool is_of_client(const struct fault_row *fault)
-{
-    return (FAULTS_OF_CLIENTS & FAULT_BIT(fault->kind)) != 0;
+    return fault_is(fault->kind, FAULT_CLASS_CUT | FAULT_CLASS_LINK);
 }
 
 /* A fault with one set of nodes has everybody else on its other side. */
@@ -71,7 +65,7 @@ static const struct fault_row *end_of(const struct story *story, const struct fa
     }
     int32_t opposite = (int32_t)fault_info((enum fault_kind)fault->kind)->opposite;
     for (const struct fault_row *row = fault + 1; row < fault_at(story, story->faults->len); row++) {
-        bool undoes = row->kind == opposite && (row->is_end || !fault_is_of_threads(row->kind));
+        bool undoes = row->kind == opposite && (row->is_end || !fault_is(row->kind, FAULT_OF_THREADS));
         if (row->node == fault->node && (undoes || (row->kind == FAULT_RESTART && stops(fault)))) {
             return row;
         }
@@ -81,8 +75,9 @@ static const struct fault_row *end_of(const struct story *story, const struct fa
 
 static bool lasts_until(const struct story *story, const struct fault_row *fault, int64_t time_ns)
 {
-    bool needs_end = is_of_client(fault) || stops(fault) || is_of_links(fault) ||
-                     fault_is(fault->kind, FAULT_CLASS_CLOCK) ||
+    /* A fault of clients takes effect at a later request. */
+    bool needs_end = stops(fault) || is_of_links(fault) ||
+                     fault_is(fault->kind, FAULT_CLASS_CLOCK | FAULT_OF_CLIENTS) ||
                      fault_info((enum fault_kind)fault->kind)->opposite != FAULT_NONE;
     if (!needs_end || fault->lasts_ns > 0) {
         return fault_runs_out_ns(fault) >= time_ns - STORY_AT_ONCE_NS;
@@ -101,9 +96,9 @@ static bool hits_way(const struct story *story, const struct fault_row *fault, c
     if (stops(fault)) {
         return fault->node == row->to;
     }
-    bool only_delays = fault->kind == FAULT_SLOW_LINK || fault->kind == FAULT_LOSS || fault->kind == FAULT_DELAY;
-    return (is_of_links(fault) || fault_is(fault->kind, FAULT_CLASS_TRAFFIC) || is_of_client(fault)) &&
-           (row->is_late || !only_delays) && is_between(story->record, fault, row->from, row->to);
+    return (is_of_links(fault) || fault_is(fault->kind, FAULT_CLASS_TRAFFIC | FAULT_OF_CLIENTS)) &&
+           (row->is_late || !fault_is(fault->kind, FAULT_ONLY_DELAYS)) &&
+           is_between(story->record, fault, row->from, row->to);
 }
 
 /* It cuts the row's node off from a drawn node of its own kind. */
@@ -123,9 +118,8 @@ static bool cuts_off(const struct story *story, const struct fault_row *fault, c
 static bool hits_machine(const struct story *story, const struct fault_row *fault, const struct diagram_row *row)
 {
     (void)story;
-    return fault->node == row->from && (fault_is(fault->kind, FAULT_CLASS_DISK) || fault_is_of_threads(fault->kind) ||
-                                        (fault->origin != ORIGIN_CHAOS &&
-                                         (fault_is(fault->kind, FAULT_CLASS_CLOCK) || fault->kind == FAULT_SLOW_CPU)));
+    unsigned lasting = fault->origin == ORIGIN_CHAOS ? 0 : FAULT_CLASS_CLOCK | FAULT_CHANGES_PACE;
+    return fault->node == row->from && fault_is(fault->kind, FAULT_CLASS_DISK | FAULT_OF_THREADS | lasting);
 }
 
 /* A wait may be for any node. */

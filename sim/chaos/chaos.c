@@ -59,6 +59,7 @@ static const struct kind_info kinds[] = {
     {FAULT_CLOCK_OFFSET, FAMILY_OTHER, 1, SINGLE, FAULT_NONE},
     {FAULT_CLOCK_DRIFT, FAMILY_OTHER, 2, SINGLE, FAULT_NONE},
     {FAULT_CLOCK_JUMP, FAMILY_OTHER, 2, SINGLE, FAULT_NONE},
+    /* The rest come only by `kinds=`, or in client races.  So a new row here leaves all other runs as they are. */
     {FAULT_TORN_BATCH, FAMILY_OTHER, 2, LINE | T(TARGET_CLIENTS_FROM_SERVERS), FAULT_TORN_BATCH},
     {FAULT_BLOCK_PORT, FAMILY_NETWORK, 2, CUT, FAULT_HEAL},
     {FAULT_BLACKHOLE, FAMILY_NETWORK, 2, CUT, FAULT_HEAL},
@@ -219,13 +220,9 @@ static uint64_t family_mask(enum family family)
 
 uint64_t chaos_draw_kinds(struct random *random)
 {
-    /* Client races have torn batches, and only `kinds=` brings firewalls. */
-    const uint64_t left_out = FAULT_BIT(FAULT_TORN_BATCH) | FAULTS_OF_FIREWALLS;
     uint64_t mask = 0;
-    for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
-        if ((left_out & FAULT_BIT(kinds[i].kind)) == 0 && random_chance(random, 1, 2)) {
-            mask |= FAULT_BIT(kinds[i].kind);
-        }
+    for (size_t i = 0; kinds[i].kind != FAULT_TORN_BATCH; i++) {
+        mask |= random_chance(random, 1, 2) ? FAULT_BIT(kinds[i].kind) : 0;
     }
     if (random_chance(random, 3, 4) && (mask & family_mask(FAMILY_CRASH)) == 0) {
         mask |= FAULT_BIT(FAULT_KILL);
@@ -447,9 +444,7 @@ static void add_burst(struct planner *planner, const struct kind_info *info, con
 {
     struct random *random = &planner->random;
     const struct chaos_knobs *knobs = &planner->chaos->knobs;
-    bool is_clock =
-        info->kind == FAULT_CLOCK_OFFSET || info->kind == FAULT_CLOCK_DRIFT || info->kind == FAULT_CLOCK_JUMP;
-    bool is_burst = !is_clock && random_chance(random, 1, 4);
+    bool is_burst = !fault_is((int32_t)info->kind, FAULT_CLASS_CLOCK) && random_chance(random, 1, 4);
     uint32_t count = is_burst ? (uint32_t)random_between(random, 1, knobs->burst_max) : 1;
     duration_ns gap = (UINT64_C(5) << random_below(random, 7)) * MS;
     struct chaos_step each = *step;

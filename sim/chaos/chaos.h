@@ -108,7 +108,7 @@ struct chaos_knobs {
     duration_ns client_gap_ns;  /* mean time between those */
     duration_ns session_ns;     /* of programs, if the scenario gives it: some cuts last longer */
     duration_ns long_pause_ns;  /* of a holder among them; 0: there is none */
-    uint64_t thread_kinds;      /* of FAULTS_OF_THREADS (chaos_threads.h) */
+    uint64_t thread_kinds;      /* of FAULT_OF_THREADS (chaos_threads.h) */
     uint64_t lacking_places;    /* bit per place of chaos_threads.h that the jar lacks */
 };
 
@@ -204,7 +204,7 @@ void chaos_draw_knobs(uint64_t seed, const struct chaos_given *given, struct cha
 /* Leaves the climate no other kinds of faults than these: neither on the clock nor in its weather, its clocks or its end. */
 void chaos_keep_kinds(struct chaos_knobs *knobs, uint64_t kinds);
 
-/* All kinds that the generator can draw besides FAULTS_OF_CLIENTS, as a mask like knobs->kinds. */
+/* All kinds that the generator can draw besides FAULT_OF_CLIENTS, as a mask like knobs->kinds. */
 uint64_t chaos_kinds(void);
 
 /* Draws the steps for these knobs. */

@@ -86,9 +86,8 @@ static void draw_weather(struct random *random, struct chaos_knobs *knobs)
 
 static void draw_shifts(struct random *random, struct chaos_knobs *knobs)
 {
-    static const enum fault_kind absences[] = {FAULT_CRASH, FAULT_KILL, FAULT_TORN_TAIL, FAULT_PARTITION};
-    for (size_t i = 0; i < ARRAY_LENGTH(absences); i++) {
-        knobs->absences |= random_chance(random, 1, 2) ? 1U << absences[i] : 0;
+    for (size_t i = 0; i < ARRAY_LENGTH(chaos_absences); i++) {
+        knobs->absences |= random_chance(random, 1, 2) ? FAULT_BIT(chaos_absences[i]) : 0;
     }
     knobs->absences |= knobs->absences == 0 ? FAULT_BIT(FAULT_CRASH) : 0;
     knobs->starts_cold = random_chance(random, 1, 2);
@@ -229,7 +228,7 @@ static void press_moves(struct random *random, struct chaos_knobs *knobs)
 /* Clocks that nobody will have to repair: right, or ahead. */
 static void tame_clocks(struct chaos_knobs *knobs)
 {
-    knobs->kinds &= ~(FAULT_BIT(FAULT_CLOCK_OFFSET) | FAULT_BIT(FAULT_CLOCK_DRIFT) | FAULT_BIT(FAULT_CLOCK_JUMP));
+    knobs->kinds &= ~faults_that_are(FAULT_CLASS_CLOCK);
     for (size_t i = 0; i < CHAOS_SERVERS_MAX; i++) {
         knobs->drift_ppm[i] = 0;
         knobs->offset_ns[i] = knobs->offset_ns[i] < 0 ? -knobs->offset_ns[i] : knobs->offset_ns[i];
@@ -391,9 +390,8 @@ void chaos_draw_knobs(uint64_t seed, const struct chaos_given *given, struct cha
 
 void chaos_keep_kinds(struct chaos_knobs *knobs, uint64_t kinds)
 {
-    const uint64_t ends = FAULT_BIT(FAULT_CRASH) | FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_TORN_TAIL);
     knobs->kinds = kinds;
-    knobs->client_kinds = knobs->has_programs ? kinds : kinds & FAULTS_OF_CLIENTS;
+    knobs->client_kinds = knobs->has_programs ? kinds : kinds & faults_that_are(FAULT_OF_CLIENTS);
     knobs->client_gap_ns = knobs->has_programs ? knobs->client_gap_ns : knobs->other_gap_ns;
     knobs->surprises &= kinds;
     knobs->ambush_gap_ns = knobs->shift_ns = 0;
@@ -406,7 +404,10 @@ void chaos_keep_kinds(struct chaos_knobs *knobs, uint64_t kinds)
         knobs->drift_ppm[i] *= (kinds & FAULT_BIT(FAULT_CLOCK_DRIFT)) != 0;
         knobs->offset_ns[i] *= (kinds & FAULT_BIT(FAULT_CLOCK_OFFSET)) != 0;
     }
-    knobs->absences = kinds & ends;
+    knobs->absences = 0;
+    for (size_t i = 0; i < ARRAY_LENGTH(chaos_absences); i++) {
+        knobs->absences |= kinds & FAULT_BIT(chaos_absences[i]) & faults_that_are(FAULT_CLASS_STOP);
+    }
     if (knobs->absences == 0 && knobs->finale_ns > 0) { /* all that a finale does is to end processes */
         knobs->finale_ns = 0;
         if (!knobs->finale_is_return) {

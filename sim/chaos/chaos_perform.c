@@ -4,8 +4,8 @@
 #include "protocol/base/ensure.h"
 #include "sim/chaos/chaos.h"
 #include "sim/chaos/chaos_cluster.h"
+#include "sim/chaos/chaos_quorum.h"
 #include "sim/world/role.h"
-#include "sim/world/thread_hold.h"
 
 /* A clock set back stands still for the timers armed on it; more than this would outlast the chaos. */
 #define BACKWARD_NS_MAX ((int64_t)NS_PER_SECOND)
@@ -434,29 +434,12 @@ static void calm_paths(struct world *world)
 
 static void calm_machines(struct world *world)
 {
+    g_autoptr(GArray) repairs = g_array_new(FALSE, FALSE, sizeof(struct fault));
     for (uint32_t node = 0; node < world->node_count; node++) {
-        struct world_node *each = &world->nodes[node];
-        struct node_set one = only(node);
-        if (each->paused) {
-            calm_nodes(world, FAULT_RESUME, &one, 0);
-        }
-        if (each->slow_percent != 100) {
-            calm_nodes(world, FAULT_SLOW_CPU, &one, 100);
-        }
-        for (enum fault_kind kind = FAULT_HOLD; kind <= FAULT_HOLD_BACK; kind++) {
-            if (thread_holds_have(each, kind)) {
-                calm_nodes(world, kind, &one, 0);
-            }
-        }
-        if (each->disk.full) {
-            calm_nodes(world, FAULT_DISK_FREE, &one, 0);
-        }
-        if (each->disk.failing_fsyncs != 0) {
-            calm_nodes(world, FAULT_FSYNC_FAIL, &one, 0);
-        }
-        if (each->life != LIFE_UP) {
-            calm_nodes(world, FAULT_RESTART, &one, 0);
-        }
+        chaos_plan_repairs(world, node, repairs);
+    }
+    for (guint i = 0; i < repairs->len; i++) {
+        fault_undo(world, &g_array_index(repairs, struct fault, i));
     }
 }
 

@@ -23,6 +23,9 @@ static inline uint32_t chaos_pick(struct random *random, const uint32_t *choices
 #define PICK(random, ...)                                                                                              \
     chaos_pick((random), (const uint32_t[]){__VA_ARGS__}, sizeof((const uint32_t[]){__VA_ARGS__}) / sizeof(uint32_t))
 
+/* The ways in which a server's shift can end.  Another one would change what existing seeds do. */
+static const enum fault_kind chaos_absences[] = {FAULT_CRASH, FAULT_KILL, FAULT_TORN_TAIL, FAULT_PARTITION};
+
 /* A stream of random numbers for that purpose. */
 void chaos_stream(uint64_t seed, const char *purpose, struct random *random);
 

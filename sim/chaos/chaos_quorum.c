@@ -156,7 +156,7 @@ static void heal_paths(const struct world *world, const struct node_set *healed,
     }
 }
 
-static void heal_machine(const struct world *world, uint32_t index, GArray *faults)
+void chaos_plan_repairs(const struct world *world, uint32_t index, GArray *faults)
 {
     const struct world_node *node = &world->nodes[index];
     if (node->clock.drift_ppm != 0) {
@@ -218,7 +218,7 @@ void chaos_plan_quorum(const struct world *world, const struct node_set *damaged
     heal_paths(world, &healed, faults);
     for (uint32_t node = 0; node < world->node_count; node++) {
         if (node_set_has(&healed, node)) {
-            heal_machine(world, node, faults);
+            chaos_plan_repairs(world, node, faults);
         } else {
             keep_out(world, node, &healed, &random, faults);
         }

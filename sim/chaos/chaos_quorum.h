@@ -19,6 +19,9 @@ instant_ns chaos_draw_unseating(const struct world *world, uint32_t finalize_wai
 /* The fault that does so now; false if nobody leads. */
 bool chaos_unseat(const struct world *world, struct fault *fault);
 
+/* Appends the faults (struct fault) that end what lasts on one machine. */
+void chaos_plan_repairs(const struct world *world, uint32_t index, GArray *faults);
+
 /* Appends the faults (struct fault) that do it, in order; changes nothing in the world.  Servers that may not be able
  * to start, the `damaged` ones, are in the quorum only if there is none without them. */
 void chaos_plan_quorum(const struct world *world, const struct node_set *damaged, GArray *faults);

@@ -37,9 +37,8 @@ uint32_t chaos_draw_set(struct random *random, const struct chaos_knobs *knobs)
 
 static enum fault_kind draw_absence(struct random *random, uint64_t mask)
 {
-    static const enum fault_kind absences[] = {FAULT_CRASH, FAULT_KILL, FAULT_TORN_TAIL, FAULT_PARTITION};
     while (true) {
-        enum fault_kind kind = absences[random_below(random, sizeof absences / sizeof absences[0])];
+        enum fault_kind kind = chaos_absences[random_below(random, ARRAY_LENGTH(chaos_absences))];
         if ((mask >> kind & 1U) != 0) {
             return kind;
         }

@@ -5,10 +5,6 @@
 #include "sim/world/file_system.h"
 #include "sim/world/world_apache.h"
 
-#define POWER_LOSSES (FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_TORN_TAIL))
-#define STOPS (POWER_LOSSES | FAULT_BIT(FAULT_CRASH))
-#define DISK_ERRORS (FAULT_BIT(FAULT_DISK_FULL) | FAULT_BIT(FAULT_FSYNC_FAIL))
-
 /* What a fault would find at a server, as bits. */
 enum weakness {
     ALWAYS = 1,
@@ -25,18 +21,19 @@ enum weakness {
 static const struct trigger {
     enum known_bug bug;
     enum weakness weakness;
-    uint64_t kinds;
+    unsigned traits;      /* for fault_is() */
+    enum fault_kind kind; /* if it takes this very one */
 } triggers[] = {
-    {BUG_UNSYNCED_RENAME, UNSYNCED_PROMISE, POWER_LOSSES},
-    {BUG_ZK_2354, AHEAD_OF_EPOCH, STOPS | DISK_ERRORS},
-    {BUG_REWRITTEN_SNAPSHOT, EMPTIED_SNAPSHOT, STOPS},
-    {BUG_UNSYNCED_SNAPSHOT, NO_SAFE_SNAPSHOT, POWER_LOSSES},
-    {BUG_UNSYNCED_LOG, UNSYNCED_OLD_LOG, POWER_LOSSES},
-    {BUG_EMPTY_LOGS, UNSYNCED_OLD_LOG, POWER_LOSSES},
-    {BUG_ZK_2332, EMPTY_LOG, STOPS},
-    {BUG_UNSAVED_EPOCH, BECOMING_LEADER, DISK_ERRORS},
-    {BUG_ZK_4882, ALWAYS, FAULT_BIT(FAULT_DISK_FULL)},
-    {BUG_OVERLOOK_GAP, ALWAYS, FAULT_BIT(FAULT_FLIP_BIT)},
+    {BUG_UNSYNCED_RENAME, UNSYNCED_PROMISE, .traits = FAULT_LOSES_POWER},
+    {BUG_ZK_2354, AHEAD_OF_EPOCH, .traits = FAULT_CLASS_STOP | FAULT_FAILS_DISK},
+    {BUG_REWRITTEN_SNAPSHOT, EMPTIED_SNAPSHOT, .traits = FAULT_CLASS_STOP},
+    {BUG_UNSYNCED_SNAPSHOT, NO_SAFE_SNAPSHOT, .traits = FAULT_LOSES_POWER},
+    {BUG_UNSYNCED_LOG, UNSYNCED_OLD_LOG, .traits = FAULT_LOSES_POWER},
+    {BUG_EMPTY_LOGS, UNSYNCED_OLD_LOG, .traits = FAULT_LOSES_POWER},
+    {BUG_ZK_2332, EMPTY_LOG, .traits = FAULT_CLASS_STOP},
+    {BUG_UNSAVED_EPOCH, BECOMING_LEADER, .traits = FAULT_FAILS_DISK},
+    {BUG_ZK_4882, ALWAYS, .kind = FAULT_DISK_FULL},
+    {BUG_OVERLOOK_GAP, ALWAYS, .traits = FAULT_DAMAGES_FILE},
 };
 
 static unsigned weaknesses_of_files(const struct disk *disk, const struct server_status *status, instant_ns now)
@@ -81,15 +78,16 @@ static bool seed_avoids(const struct world *world, const char *what)
 }
 
 static bool is_spared(const struct world *world, const struct world_node *node, int64_t accepted, uint64_t named_kinds,
-                      uint64_t kind)
+                      enum fault_kind kind)
 {
     bool is_new = node->boots == 1 && node->apache->status.current_epoch == 0 && !node->apache->status.serving;
-    if (is_new && (kind & (STOPS | DISK_ERRORS)) != 0 && seed_avoids(world, "new disks")) {
+    if (is_new && fault_is((int32_t)kind, FAULT_CLASS_STOP | FAULT_FAILS_DISK) && seed_avoids(world, "new disks")) {
         return true;
     }
-    unsigned found = weaknesses_of(node, world->now) | ((kind & named_kinds) == 0 ? ALWAYS : 0U);
+    unsigned found = weaknesses_of(node, world->now) | ((FAULT_BIT(kind) & named_kinds) == 0 ? ALWAYS : 0U);
     for (const struct trigger *one = triggers; one < triggers + ARRAY_LENGTH(triggers); one++) {
-        if ((accepted >> one->bug & 1) != 0 && (one->kinds & kind) != 0 && (one->weakness & found) != 0 &&
+        bool suits = kind == one->kind || fault_is((int32_t)kind, one->traits);
+        if ((accepted >> one->bug & 1) != 0 && suits && (one->weakness & found) != 0 &&
             known_bug_is_in(one->bug, node->apache->release) && seed_avoids(world, known_bug_name(NULL, one->bug))) {
             return true;
         }
@@ -102,7 +100,7 @@ bool chaos_spare(const struct world *world, int64_t accepted, uint64_t named_kin
     bool is_end = fault->kind == FAULT_FSYNC_FAIL && fault->value == 0;
     for (uint32_t i = node_set_next(&fault->a, 0); i != NODE_NONE && !is_end; i = node_set_next(&fault->a, i + 1)) {
         const struct world_node *node = &world->nodes[i];
-        if (node->is_apache && is_spared(world, node, accepted, named_kinds, FAULT_BIT(fault->kind))) {
+        if (node->is_apache && is_spared(world, node, accepted, named_kinds, fault->kind)) {
             node_set_remove(&fault->a, i);
         }
     }
@@ -112,7 +110,7 @@ bool chaos_spare(const struct world *world, int64_t accepted, uint64_t named_kin
 void chaos_spare_disks(const struct world *world, int64_t accepted, uint64_t named_kinds, struct fault *fault)
 {
     bool may_crash = named_kinds == 0 || (named_kinds & FAULT_BIT(FAULT_CRASH)) != 0;
-    if (may_crash && (FAULT_BIT(fault->kind) & POWER_LOSSES) != 0) {
+    if (may_crash && fault_is((int32_t)fault->kind, FAULT_LOSES_POWER)) {
         struct fault left = *fault;
         chaos_spare(world, accepted, named_kinds, &left);
         fault->kind = node_set_count(&left.a) < node_set_count(&fault->a) ? FAULT_CRASH : fault->kind;

@@ -28,7 +28,7 @@ uint64_t chaos_draw_thread_kinds(uint64_t seed)
 {
     struct random random;
     chaos_stream(seed, "chaos kinds of threads", &random);
-    return random_chance(&random, 1, 4) ? FAULTS_OF_THREADS : 0;
+    return random_chance(&random, 1, 4) ? faults_that_are(FAULT_OF_THREADS) : 0;
 }
 
 /* These two return the last step that they add, or -1. */

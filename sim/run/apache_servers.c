@@ -263,9 +263,9 @@ static bool check_places(const struct scenario *scenario, const struct settings 
 
 static bool holds_threads(const struct scenario *scenario)
 {
-    bool does = (scenario->chaos_kinds & FAULTS_OF_THREADS) != 0;
+    bool does = (scenario->chaos_kinds & faults_that_are(FAULT_OF_THREADS)) != 0;
     for (guint i = 0; i < scenario->faults->len; i++) {
-        does |= fault_is_of_threads((int32_t)g_array_index(scenario->faults, struct scenario_fault, i).kind);
+        does |= fault_is((int32_t)g_array_index(scenario->faults, struct scenario_fault, i).kind, FAULT_OF_THREADS);
     }
     return does;
 }

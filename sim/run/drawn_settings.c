@@ -276,7 +276,8 @@ void drawn_settings_settle(const struct scenario *scenario, const struct setting
             MAX(knobs->commit_log_count, (uint32_t)setting_info(SETTING_COMMIT_LOG_COUNT)->initial);
     }
     bool draws_threads = has_apache && scenario->chaos_kinds == 0 && !knobs->has_programs;
-    knobs->thread_kinds = draws_threads ? chaos_draw_thread_kinds(seed) : scenario->chaos_kinds & FAULTS_OF_THREADS;
+    knobs->thread_kinds =
+        draws_threads ? chaos_draw_thread_kinds(seed) : scenario->chaos_kinds & faults_that_are(FAULT_OF_THREADS);
     chaos_take_given(settings, knobs);
     if (!knobs->has_programs) {
         chaos_complete_settings(knobs, settings);

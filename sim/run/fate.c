@@ -30,32 +30,14 @@ static const struct selector *missing_target(const struct ensemble *ensemble, co
 
 bool fate_awaits_nodes(enum fault_kind kind)
 {
-    return fault_is((int32_t)kind, FAULT_CLASS_CUT) || fault_is((int32_t)kind, FAULT_CLASS_CLOCK) ||
-           kind == FAULT_SLOW_LINK || kind == FAULT_SLOW_CPU;
+    return fault_is((int32_t)kind, FAULT_CLASS_CUT | FAULT_CLASS_CLOCK | FAULT_SLOWS);
 }
 
 const char *fate_awaited(enum fault_kind kind, int64_t value)
 {
-    static const char *const missing[FAULT_KIND_COUNT] = {
-        [FAULT_LOSE_REQUEST] = "no such request followed it",
-        [FAULT_LOSE_ANSWER] = "no such request followed it",
-        [FAULT_EXPIRE] = "the client was connected again, or the run ended, before its session expired",
-        [FAULT_LOSE_DATAGRAM] = "no such datagram followed it",
-        [FAULT_DUPLICATE_DATAGRAM] = "no such datagram followed it",
-        [FAULT_DELAY_DATAGRAM] = "no such datagram followed it",
-        [FAULT_LOSS] = "it lost no segment",
-        [FAULT_FLAKY] = "it broke no connection",
-        [FAULT_TORN_BATCH] = "it broke no connection",
-        [FAULT_DISK_STALL] = "no disk operation had to wait",
-        [FAULT_DISK_FULL] = "no write failed",
-        [FAULT_FSYNC_FAIL] = "no fsync followed it",
-        [FAULT_HOLD] = "it held no thread",
-        [FAULT_HOLD_BACK] = "it held no thread back",
-        [FAULT_CONFIGURE] = "none of its servers started afterwards with it",
-    };
     const char *down = fault_info(kind)->targets == FAULT_TARGETS_NODES ? "its nodes were down all the time"
                                                                         : "one of its sides was down all the time";
-    return fault_is_end(kind, value) ? NULL : fate_awaits_nodes(kind) ? down : missing[kind];
+    return fault_is_end(kind, value) ? NULL : fate_awaits_nodes(kind) ? down : fault_info(kind)->unmet;
 }
 
 static const char *what_happened(const struct scenario_fault *fault, const struct fate *fate)

@@ -12,7 +12,7 @@
 
 #define OF_PROCESSES (FAULT_BIT(FAULT_CRASH) | FAULT_BIT(FAULT_PAUSE) | FAULT_BIT(FAULT_ISOLATE))
 #define OF_SERVERS (OF_PROCESSES | FAULT_BIT(FAULT_KILL) | FAULT_BIT(FAULT_RESET))
-#define OF_REQUESTS (FAULTS_OF_CLIENTS | FAULT_BIT(FAULT_CLOG) | FAULT_BIT(FAULT_RESET))
+#define OF_REQUESTS (faults_that_are(FAULT_OF_CLIENTS) | FAULT_BIT(FAULT_CLOG) | FAULT_BIT(FAULT_RESET))
 
 #define PROGRAM_DOWN_NS (2 * NS_PER_SECOND)
 
@@ -119,7 +119,7 @@ static struct point request_point(const struct point_names *names, uint32_t node
                           .peer = NODE_NONE,
                           .channel = CHANNEL_CLIENT,
                           .opcode = opcode,
-                          .kinds = kinds & ~(can_be_lost ? 0 : FAULTS_OF_LOSSES)};
+                          .kinds = kinds & ~(can_be_lost ? 0 : faults_that_are(FAULT_HITS_REQUEST))};
 }
 
 static bool takes_role(const struct observation *said)
@@ -181,8 +181,8 @@ static bool see_request(const struct point_names *names, const struct world_mess
     jute_read_int32(&reader); /* the length */
     int32_t xid = jute_read_int32(&reader);
     *point = request_point(names, message->from, jute_read_int32(&reader));
-    bool is_request =
-        xid > 0 && (point->kinds & FAULTS_OF_LOSSES) != 0 && !node_set_has(&names->callers, message->from);
+    bool is_request = xid > 0 && (point->kinds & faults_that_are(FAULT_HITS_REQUEST)) != 0 &&
+                      !node_set_has(&names->callers, message->from);
     if (!is_request && (xid != XID_PING || point->opcode != OP_PING)) {
         return false;
     }

@@ -14,7 +14,6 @@ enum point_type { POINT_REQUEST, POINT_MESSAGE, POINT_DISK, POINT_VOLUME, POINT_
 #define POINT_TYPE_COUNT (POINT_TCP + 1)
 
 #define PLACE_OF_ROLES "taking a role" /* It counts as a ping, because it has no request to lose. */
-#define FAULTS_OF_LOSSES (FAULT_BIT(FAULT_LOSE_REQUEST) | FAULT_BIT(FAULT_LOSE_ANSWER))
 
 struct point {
     enum point_type type;

@@ -73,11 +73,11 @@ static uint32_t carry_out(struct simulation *simulation, const struct fault *fau
         traced.value = change_key(fault->value);
     }
     uint32_t effects = fault_apply(simulation->world, &traced, detail == NULL ? NULL : &note);
-    if ((FAULTS_OF_CLIENTS & FAULT_BIT(fault->kind)) != 0) {
+    if (fault_is((int32_t)fault->kind, FAULT_OF_CLIENTS)) {
         effects = client_faults_begin(simulation->client_faults, fault, note.origin);
-    } else if (fault_is_of_threads((int32_t)fault->kind)) {
+    } else if (fault_is((int32_t)fault->kind, FAULT_OF_THREADS)) {
         simulation_watch_strikes(simulation);
-    } else if (fault_is_of_datagram((int32_t)fault->kind)) {
+    } else if (fault_is((int32_t)fault->kind, FAULT_HITS_DATAGRAM)) {
         clockwork_aim_at_datagrams(simulation->ensemble->clockwork, fault);
     } else if (fault->kind == FAULT_DISK_STALL && note.origin == ORIGIN_SCENARIO) {
         simulation->stalled_until = MAX(simulation->stalled_until, simulation->world->now + (uint64_t)fault->value);
@@ -280,15 +280,15 @@ static void watch_strike(void *self, int32_t kind, uint32_t node, uint32_t peer,
 {
     struct simulation *simulation = self;
     const struct fault_info *info = fault_info((enum fault_kind)kind);
-    bool hits_once = info->unit == FAULT_UNIT_REQUEST || info->unit == FAULT_UNIT_DATAGRAM;
+    bool hits_once = fault_is(kind, FAULT_HITS_REQUEST | FAULT_HITS_DATAGRAM);
     simulation_see_strike(simulation, kind, node);
-    if (fault_is_of_threads(kind)) {
+    if (fault_is(kind, FAULT_OF_THREADS)) {
         reach_record_threads(simulation->reach, node);
     }
     for (guint i = 0; i < simulation->armed->len;) {
         struct armed_fault *armed = &g_array_index(simulation->armed, struct armed_fault, i);
         bool is_hit = (int32_t)armed->fault.kind == kind &&
-                      ((!hits_once && !fault_is_of_threads(kind)) || armed->fault.value == value) &&
+                      ((!hits_once && !fault_is(kind, FAULT_OF_THREADS)) || armed->fault.value == value) &&
                       (is_between(&armed->fault, node, peer) ||
                        (peer != NODE_NONE && !info->is_directed && is_between(&armed->fault, peer, node)));
         bool has_started = kind == FAULT_CONFIGURE; /* each start of a node is such a strike */
@@ -441,7 +441,7 @@ static void perform_fault(struct simulation *simulation, uint32_t index)
         tag.source = index + 1;
         arm(simulation, index, &fault);
         uint32_t effects = fault.kind == FAULT_CONFIGURE ? configure(simulation, &fault.a, source, is_at_once)
-                           : fault_replaces_disk((int32_t)fault.kind)
+                           : fault_is((int32_t)fault.kind, FAULT_REPLACES_DISK)
                                ? replace_disks(simulation, &fault, source->text, is_at_once, tag)
                                : simulation_apply(simulation, &fault, written(source->text), is_at_once, tag);
         note_effects(simulation, index, effects);
@@ -521,7 +521,7 @@ static struct node_set damaged_nodes(const struct record *record)
     struct node_set damaged = {{0}};
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
-        if (row->kind == FAULT_FLIP_BIT) {
+        if (fault_is(row->kind, FAULT_DAMAGES_FILE)) {
             node_set_add(&damaged, (uint32_t)row->node);
         }
     }

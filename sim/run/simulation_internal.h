@@ -120,7 +120,7 @@ void simulation_schedule_triggered(struct simulation *simulation);
 /* Observations are looked at from now on, also for the ambushes of chaos. */
 void simulation_watch(struct simulation *simulation);
 
-/* Messages and sessions are followed from now on, for FAULTS_OF_CLIENTS. */
+/* Messages and sessions are followed from now on, for FAULT_OF_CLIENTS. */
 void simulation_watch_clients(struct simulation *simulation);
 
 /* An instant of that span from now on, drawn by the fault. */
@@ -145,7 +145,7 @@ uint32_t simulation_end(struct simulation *simulation, const struct fault *endin
 void simulation_apply_chaos(struct simulation *simulation, const struct fault *fault, const char *text,
                             bool is_triggered);
 
-/* What FAULTS_OF_CLIENTS have made due. */
+/* What FAULT_OF_CLIENTS have made due. */
 void simulation_perform_client_faults(struct simulation *simulation);
 
 /* The next step of chaos. */

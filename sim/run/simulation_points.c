@@ -42,11 +42,6 @@ static enum fault_request request_of(int32_t opcode)
                                       : FAULT_REQUEST_READ;
 }
 
-static bool loses(enum fault_kind kind)
-{
-    return (FAULT_BIT(kind) & FAULTS_OF_LOSSES) != 0;
-}
-
 /* Each hit makes the next one at that site less likely, so that code which seldom runs gets its share.  A line that
  * only holds requests stays frequent, because a race needs several copies in the middle of their work. */
 static void draw_turn(struct simulation *simulation, uint32_t node, int64_t site)
@@ -118,8 +113,9 @@ static void make_due(struct simulation *simulation, struct point_turn *turn, con
         fault->b = role_servers(simulation->world);
         node_set_remove(&fault->b, point->node);
     }
-    fault->value = loses(fault->kind) ? request_of(point->opcode) : fault->kind == FAULT_FSYNC_FAIL;
-    if (loses(fault->kind)) {
+    fault->value = fault_is((int32_t)fault->kind, FAULT_HITS_REQUEST) ? request_of(point->opcode)
+                                                                      : fault->kind == FAULT_FSYNC_FAIL;
+    if (fault_is((int32_t)fault->kind, FAULT_HITS_REQUEST)) {
         client_faults_begin(simulation->client_faults, fault, ORIGIN_CHAOS);
     }
     simulation->world->interrupted = true;
@@ -192,7 +188,7 @@ static void follow_fault(struct simulation *simulation, const struct point_turn 
 {
     struct point_list *list = simulation->options->points;
     simulation->points.last = turn->fault;
-    simulation->points.had_effect = loses(turn->fault.kind);
+    simulation->points.had_effect = fault_is((int32_t)turn->fault.kind, FAULT_HITS_REQUEST);
     simulation->points.has_struck = false;
     if (list != NULL) {
         bool waits = turn->lasts_ns == 0 && fate_awaited(turn->fault.kind, turn->fault.value) != NULL;
@@ -297,7 +293,7 @@ static void strike(struct simulation *simulation, struct point_turn *turn)
             &(struct observation){OBSERVE_PROGRAM_FACT,
                                   .program_fact = {.kind = FACT_POINT, .text = turn->site, .a = fault->kind}});
     }
-    if (loses(fault->kind)) {
+    if (fault_is((int32_t)fault->kind, FAULT_HITS_REQUEST)) {
         simulation_remember_before(simulation, fault);
         fault_apply(world, fault, NULL);
         return;

@@ -138,7 +138,7 @@ static struct node_set resolve(const struct simulation *simulation, const struct
 static bool may_change(const struct world_node *node, enum fault_kind kind)
 {
     bool is_up = node->life == LIFE_UP;
-    if (kind == FAULT_PAUSE || kind == FAULT_RESUME) {
+    if (fault_is((int32_t)kind, FAULT_PAUSES) || kind == FAULT_RESUME) {
         return is_up && node->paused == (kind == FAULT_RESUME);
     }
     return kind == FAULT_RESTART ? !is_up : is_up || !fault_ends_process((int32_t)kind);
@@ -153,7 +153,7 @@ static struct node_set changeable(const struct world *world, const struct node_s
         add_node(&set, may_change(&world->nodes[i], kind) ? i : NODE_NONE);
         add_node(&powered, world->nodes[i].life != LIFE_OFF ? i : NODE_NONE);
     }
-    return node_set_count(&set) < wanted && (kind == FAULT_KILL || kind == FAULT_TORN_TAIL) ? powered : set;
+    return node_set_count(&set) < wanted && fault_is((int32_t)kind, FAULT_LOSES_POWER) ? powered : set;
 }
 
 /* Draws the nodes of an `any N` that are not yet in `named`.  It avoids the other side too, unless that has them all,

@@ -152,7 +152,7 @@ void simulation_schedule_from(struct simulation *simulation, guint first)
         if (fault->is_added) {
             continue;
         }
-        if ((FAULTS_OF_CLIENTS & FAULT_BIT(fault->kind)) != 0) {
+        if (fault_is((int32_t)fault->kind, FAULT_OF_CLIENTS)) {
             simulation_watch_clients(simulation);
         }
         switch (fault->trigger) {

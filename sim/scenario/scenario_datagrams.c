@@ -60,7 +60,7 @@ void scenario_parse_datagrams(struct scenario_line *line, struct scenario *scena
 bool scenario_aims_at_datagrams(const struct scenario *scenario)
 {
     for (guint i = 0; i < scenario->faults->len; i++) {
-        if (fault_is_of_datagram((int32_t)g_array_index(scenario->faults, struct scenario_fault, i).kind)) {
+        if (fault_is((int32_t)g_array_index(scenario->faults, struct scenario_fault, i).kind, FAULT_HITS_DATAGRAM)) {
             return true;
         }
     }

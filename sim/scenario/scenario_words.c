@@ -473,7 +473,8 @@ static void read_chaos_kinds(struct scenario_line *line, uint32_t word, const ch
     char **names = g_strsplit(list, ",", 64);
     for (char **name = names; *name != NULL && !line->failed; name++) {
         enum fault_kind kind;
-        if (!fault_find(*name, &kind) || ((chaos_kinds() | FAULTS_OF_CLIENTS | FAULTS_OF_THREADS) >> kind & 1U) == 0) {
+        if (!fault_find(*name, &kind) ||
+            ((chaos_kinds() | faults_that_are(FAULT_OF_CLIENTS | FAULT_OF_THREADS)) >> kind & 1U) == 0) {
             line_fail(line, word, "chaos cannot inject the fault '%.40s'", *name);
         } else {
             scenario->chaos_kinds |= FAULT_BIT(kind);
@@ -634,8 +635,8 @@ static void parse_run(struct scenario_line *line, struct scenario *scenario)
 /* A run prepares for these from its start. */
 static bool needs_preparation(enum fault_kind kind)
 {
-    return kind == FAULT_CONFIGURE || fault_is_of_datagram((int32_t)kind) ||
-           ((FAULTS_OF_CLIENTS | FAULTS_OF_THREADS) & FAULT_BIT(kind)) != 0;
+    return kind == FAULT_CONFIGURE ||
+           fault_is((int32_t)kind, FAULT_HITS_DATAGRAM | FAULT_OF_CLIENTS | FAULT_OF_THREADS);
 }
 
 static void parse_then(struct scenario_line *line, struct scenario *scenario)

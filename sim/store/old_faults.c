@@ -144,7 +144,7 @@ static enum fault_origin origin_of(const struct conversion *conversion, const ch
     if (row->kind == FAULT_DATAGRAMS) {
         return row->node < 0 ? ORIGIN_SCENARIO : ORIGIN_SCHEDULE;
     }
-    if (!fault_is_injected(row->kind) || strcmp(text, "supervisor") == 0) {
+    if (fault_is(row->kind, FAULT_BY_ITSELF) || strcmp(text, "supervisor") == 0) {
         return ORIGIN_WORLD;
     }
     if (strstr(text, ": ") != NULL || strcmp(text, "heal") == 0) {

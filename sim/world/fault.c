@@ -12,122 +12,130 @@
 #include "sim/world/thread_hold.h"
 #include "sim/world/world_internal.h"
 
+/* A row does not compile unless it says all of these, and then its traits. */
+#define ROW(kind, name, description, targets, class, ...)                                                              \
+    [kind] = {name, description, targets, class, .traits = __VA_ARGS__}
+
 static const struct fault_info infos[FAULT_KIND_COUNT] = {
-    [FAULT_NONE] = {"none", "nothing happens", FAULT_TARGETS_NONE, .class = FAULT_CLASS_OTHER},
-    [FAULT_PARTITION] = {"partition",
-                         "two groups of nodes cannot reach each other; what they send arrives after the heal",
-                         FAULT_TARGETS_PAIR, .class = FAULT_CLASS_CUT, .opposite = FAULT_HEAL, .links = LINK_BLOCKED},
-    [FAULT_ONE_WAY] = {"one-way", "the second group receives nothing from the first until the heal", FAULT_TARGETS_PAIR,
-                       .class = FAULT_CLASS_CUT, .opposite = FAULT_HEAL, .links = LINK_BLOCKED, .is_directed = true},
-    [FAULT_ISOLATE] = {"isolate", "these nodes can reach no other node, and no other node can reach them",
-                       FAULT_TARGETS_NODES, .class = FAULT_CLASS_CUT, .opposite = FAULT_HEAL, .links = LINK_BLOCKED},
-    [FAULT_HEAL] = {"heal",
-                    "ends the partitions, clogs, blocked ports and blackholes between two groups, or all of them",
-                    FAULT_TARGETS_OPTIONAL, .class = FAULT_CLASS_LINK, .links = LINK_CUT | LINK_FILTERED,
-                    .is_end = true},
-    [FAULT_RESET] = {"reset", "all connections between two groups break", FAULT_TARGETS_PAIR,
-                     .class = FAULT_CLASS_TRAFFIC},
-    [FAULT_SLOW_LINK] = {"slow-link", "the latency between two groups is multiplied", FAULT_TARGETS_PAIR,
-                         .class = FAULT_CLASS_LINK, .unit = FAULT_UNIT_FACTOR, .opposite = FAULT_SLOW_LINK,
-                         .neutral = 100, .links = LINK_SLOW},
-    [FAULT_CLOG] = {"clog", "the network holds back what the first group sends to the second", FAULT_TARGETS_PAIR,
-                    .class = FAULT_CLASS_CUT, .opposite = FAULT_UNCLOG, .links = LINK_CLOGGED, .is_directed = true},
-    [FAULT_UNCLOG] = {"unclog", "the network delivers everything that it held back", FAULT_TARGETS_PAIR,
-                      .class = FAULT_CLASS_LINK, .links = LINK_CLOGGED, .is_directed = true, .is_end = true},
-    [FAULT_LOSS] = {"loss", "the network loses segments between two groups; TCP sends them again after a timeout",
-                    FAULT_TARGETS_PAIR, .class = FAULT_CLASS_LINK, .unit = FAULT_UNIT_SHARE, .opposite = FAULT_LOSS,
-                    .links = LINK_LOSSY},
-    [FAULT_FLAKY] = {"flaky", "a segment between two groups may break its connection", FAULT_TARGETS_PAIR,
-                     .class = FAULT_CLASS_LINK, .unit = FAULT_UNIT_SHARE, .opposite = FAULT_FLAKY, .links = LINK_FLAKY},
-    [FAULT_CRASH] = {"crash", "the process ends; everything it has written survives", FAULT_TARGETS_NODES,
-                     .class = FAULT_CLASS_STOP, .opposite = FAULT_RESTART},
-    [FAULT_KILL] = {"kill", "the machine loses power: some unsynced writes are lost, and peers see no connection close",
-                    FAULT_TARGETS_NODES, .class = FAULT_CLASS_STOP, .opposite = FAULT_RESTART},
-    [FAULT_RESTART] = {"restart", "the nodes that are down start again", FAULT_TARGETS_NODES,
-                       .class = FAULT_CLASS_PROCESS, .is_end = true},
-    [FAULT_PAUSE] = {"pause", "the process stops while its clock runs on, as in a GC pause", FAULT_TARGETS_NODES,
-                     .class = FAULT_CLASS_PROCESS, .opposite = FAULT_RESUME},
-    [FAULT_RESUME] = {"resume", "a paused process continues and handles everything that arrived in the meantime",
-                      FAULT_TARGETS_NODES, .class = FAULT_CLASS_PROCESS, .is_end = true},
-    [FAULT_SLOW_CPU] = {"slow-cpu", "every step takes longer", FAULT_TARGETS_NODES, .class = FAULT_CLASS_PROCESS,
-                        .unit = FAULT_UNIT_FACTOR, .opposite = FAULT_SLOW_CPU, .neutral = 100},
-    [FAULT_DISK_STALL] = {"disk-stall", "no disk operation finishes during this time", FAULT_TARGETS_NODES,
-                          .class = FAULT_CLASS_DISK, .unit = FAULT_UNIT_DURATION},
-    [FAULT_DISK_FULL] = {"disk-full", "writes fail because the disk is full", FAULT_TARGETS_NODES,
-                         .class = FAULT_CLASS_DISK, .opposite = FAULT_DISK_FREE},
-    [FAULT_DISK_FREE] = {"disk-free", "the disk has space again", FAULT_TARGETS_NODES, .class = FAULT_CLASS_DISK,
-                         .is_end = true},
-    [FAULT_FSYNC_FAIL] = {"fsync-fail", "the next fsyncs fail with an I/O error", FAULT_TARGETS_NODES,
-                          .class = FAULT_CLASS_DISK, .unit = FAULT_UNIT_TIMES},
-    [FAULT_FLIP_BIT] = {"flip-bit", "one bit flips in a file of a stopped server", FAULT_TARGETS_NODES,
-                        .class = FAULT_CLASS_DISK, .unit = FAULT_UNIT_FILE},
-    [FAULT_TORN_TAIL] = {"torn-tail", "the machine loses power while it writes a record", FAULT_TARGETS_NODES,
-                         .class = FAULT_CLASS_STOP, .opposite = FAULT_RESTART},
-    [FAULT_CLOCK_OFFSET] = {"clock-offset", "the wall clock is off by this much; timeouts do not notice",
-                            FAULT_TARGETS_NODES, .class = FAULT_CLASS_CLOCK, .unit = FAULT_UNIT_STEP,
-                            .opposite = FAULT_CLOCK_OFFSET},
-    [FAULT_CLOCK_DRIFT] = {"clock-drift", "both clocks of a machine run too fast or too slow, and so do its timeouts",
-                           FAULT_TARGETS_NODES, .class = FAULT_CLASS_CLOCK, .unit = FAULT_UNIT_DRIFT,
-                           .opposite = FAULT_CLOCK_DRIFT},
-    [FAULT_CLOCK_JUMP] = {"clock-jump", "the wall clock jumps forwards or backwards; timeouts do not notice",
-                          FAULT_TARGETS_NODES, .class = FAULT_CLASS_CLOCK, .unit = FAULT_UNIT_STEP},
-    [FAULT_DELAY] = {"delay", "messages on their way from the first group to the second arrive this much later",
-                     FAULT_TARGETS_PAIR, .class = FAULT_CLASS_TRAFFIC, .unit = FAULT_UNIT_DURATION,
-                     .is_directed = true},
-    [FAULT_TELL] = {"tell", "a client's application is told to continue, by a channel outside ZooKeeper",
-                    FAULT_TARGETS_NODES, .class = FAULT_CLASS_OTHER},
-    [FAULT_EXIT] = {"exit", "the process exited by itself", FAULT_TARGETS_NODES, .class = FAULT_CLASS_STOP},
-    [FAULT_RARE_PATH] = {"rare-path", "a plug-in took a rare path", FAULT_TARGETS_NODES, .class = FAULT_CLASS_OTHER},
-    [FAULT_DATAGRAMS] = {"datagrams", "the network loses, duplicates or delays datagrams", FAULT_TARGETS_NONE,
-                         .class = FAULT_CLASS_OTHER},
-    [FAULT_TORN_BATCH] = {"torn-batch",
-                          "a connection between two groups may break after a message while the next one is on its way",
-                          FAULT_TARGETS_PAIR, .class = FAULT_CLASS_LINK, .unit = FAULT_UNIT_SHARE,
-                          .opposite = FAULT_TORN_BATCH, .links = LINK_TORN},
-    [FAULT_WIPE_DISK] = {"wipe-disk", "the disk comes back empty; a running server stops for that and starts again",
-                         FAULT_TARGETS_NODES, .class = FAULT_CLASS_DISK, .opposite = FAULT_RESTART},
-    [FAULT_BACKUP_DISK] = {"backup-disk", "the disk is copied as it is now, for `restore-disk`", FAULT_TARGETS_NODES,
-                           .class = FAULT_CLASS_DISK},
-    [FAULT_RESTORE_DISK] =
-        {"restore-disk", "the disk comes back from its last backup; a running server stops for that and starts again",
-         FAULT_TARGETS_NODES, .class = FAULT_CLASS_DISK, .opposite = FAULT_RESTART},
-    [FAULT_OLD_DISK] = {"old-disk", "a loaded disk is empty, or older than another", FAULT_TARGETS_NODES,
-                        .class = FAULT_CLASS_DISK},
-    [FAULT_CONFIGURE] = {"configure",
-                         "changes the settings, the list of servers or the id that a server reads at its next start",
-                         FAULT_TARGETS_NODES, .class = FAULT_CLASS_OTHER, .unit = FAULT_UNIT_CHANGES},
-    [FAULT_LOSE_REQUEST] = {"lose-request", "a client's connection breaks before its next such request arrives",
-                            FAULT_TARGETS_NODES, .class = FAULT_CLASS_OTHER, .unit = FAULT_UNIT_REQUEST},
-    [FAULT_LOSE_ANSWER] = {"lose-answer",
-                           "a client's next such request is carried out, and its connection breaks before the answer",
-                           FAULT_TARGETS_NODES, .class = FAULT_CLASS_OTHER, .unit = FAULT_UNIT_REQUEST},
-    [FAULT_EXPIRE] = {"expire", "a client is cut off from the servers until its session has expired",
-                      FAULT_TARGETS_NODES, .class = FAULT_CLASS_OTHER},
-    [FAULT_LOSE_DATAGRAM] = {"lose-datagram", "the next datagram from the first group to the second is lost",
-                             FAULT_TARGETS_PAIR, .class = FAULT_CLASS_TRAFFIC, .unit = FAULT_UNIT_DATAGRAM,
-                             .is_directed = true},
-    [FAULT_DUPLICATE_DATAGRAM] = {"duplicate-datagram",
-                                  "the next datagram from the first group to the second arrives again this much later",
-                                  FAULT_TARGETS_PAIR, .class = FAULT_CLASS_TRAFFIC, .unit = FAULT_UNIT_DATAGRAM,
-                                  .is_directed = true},
-    [FAULT_DELAY_DATAGRAM] = {"delay-datagram",
-                              "the next datagram from the first group to the second arrives this much later",
-                              FAULT_TARGETS_PAIR, .class = FAULT_CLASS_TRAFFIC, .unit = FAULT_UNIT_DATAGRAM,
-                              .is_directed = true},
-    [FAULT_BLOCK_PORT] =
-        {"block-port",
-         "a firewall between two groups drops the traffic of the election, quorum or client port until the heal",
-         FAULT_TARGETS_PAIR, .class = FAULT_CLASS_CUT, .unit = FAULT_UNIT_PORT, .opposite = FAULT_HEAL,
-         .links = LINK_FILTERED},
-    [FAULT_BLACKHOLE] = {"blackhole",
-                         "the connections that two groups have now go silent until the heal; new ones work",
-                         FAULT_TARGETS_PAIR, .class = FAULT_CLASS_CUT, .opposite = FAULT_HEAL, .links = LINK_FILTERED},
-    [FAULT_HOLD] = {"hold", "a thread of Apache's server stops for this time when it comes to a method or a line",
-                    FAULT_TARGETS_NODES, .class = FAULT_CLASS_PROCESS, .unit = FAULT_UNIT_HOLD, .opposite = FAULT_HOLD},
-    [FAULT_HOLD_BACK] = {"hold-back",
-                         "these threads of Apache's server stop until its next hold begins, at most for this time",
-                         FAULT_TARGETS_NODES, .class = FAULT_CLASS_PROCESS, .unit = FAULT_UNIT_HOLD,
-                         .opposite = FAULT_HOLD_BACK},
+    ROW(FAULT_NONE, "none", "nothing happens", FAULT_TARGETS_NONE, FAULT_CLASS_OTHER, FAULT_PLAIN),
+    ROW(FAULT_PARTITION, "partition",
+        "two groups of nodes cannot reach each other; what they send arrives after the heal", FAULT_TARGETS_PAIR,
+        FAULT_CLASS_CUT, FAULT_PLAIN, .opposite = FAULT_HEAL, .links = LINK_BLOCKED),
+    ROW(FAULT_ONE_WAY, "one-way", "the second group receives nothing from the first until the heal", FAULT_TARGETS_PAIR,
+        FAULT_CLASS_CUT, FAULT_PLAIN, .opposite = FAULT_HEAL, .links = LINK_BLOCKED, .is_directed = true),
+    ROW(FAULT_ISOLATE, "isolate", "these nodes can reach no other node, and no other node can reach them",
+        FAULT_TARGETS_NODES, FAULT_CLASS_CUT, FAULT_PLAIN, .opposite = FAULT_HEAL, .links = LINK_BLOCKED),
+    ROW(FAULT_HEAL, "heal",
+        "ends the partitions, clogs, blocked ports and blackholes between two groups, or all of them",
+        FAULT_TARGETS_OPTIONAL, FAULT_CLASS_LINK, FAULT_PLAIN, .links = LINK_CUT | LINK_FILTERED, .is_end = true),
+    ROW(FAULT_RESET, "reset", "all connections between two groups break", FAULT_TARGETS_PAIR, FAULT_CLASS_TRAFFIC,
+        FAULT_PLAIN),
+    ROW(FAULT_SLOW_LINK, "slow-link", "the latency between two groups is multiplied", FAULT_TARGETS_PAIR,
+        FAULT_CLASS_LINK, FAULT_SLOWS | FAULT_ONLY_DELAYS, .unit = FAULT_UNIT_FACTOR, .opposite = FAULT_SLOW_LINK,
+        .neutral = 100, .links = LINK_SLOW),
+    ROW(FAULT_CLOG, "clog", "the network holds back what the first group sends to the second", FAULT_TARGETS_PAIR,
+        FAULT_CLASS_CUT, FAULT_PLAIN, .opposite = FAULT_UNCLOG, .links = LINK_CLOGGED, .is_directed = true),
+    ROW(FAULT_UNCLOG, "unclog", "the network delivers everything that it held back", FAULT_TARGETS_PAIR,
+        FAULT_CLASS_LINK, FAULT_PLAIN, .links = LINK_CLOGGED, .is_directed = true, .is_end = true),
+    ROW(FAULT_LOSS, "loss", "the network loses segments between two groups; TCP sends them again after a timeout",
+        FAULT_TARGETS_PAIR, FAULT_CLASS_LINK, FAULT_ONLY_DELAYS, .unit = FAULT_UNIT_SHARE, .opposite = FAULT_LOSS,
+        .links = LINK_LOSSY, .unmet = "it lost no segment"),
+    ROW(FAULT_FLAKY, "flaky", "a segment between two groups may break its connection", FAULT_TARGETS_PAIR,
+        FAULT_CLASS_LINK, FAULT_PLAIN, .unit = FAULT_UNIT_SHARE, .opposite = FAULT_FLAKY, .links = LINK_FLAKY,
+        .unmet = "it broke no connection"),
+    ROW(FAULT_CRASH, "crash", "the process ends; everything it has written survives", FAULT_TARGETS_NODES,
+        FAULT_CLASS_STOP, FAULT_PLAIN, .opposite = FAULT_RESTART),
+    ROW(FAULT_KILL, "kill", "the machine loses power: some unsynced writes are lost, and peers see no connection close",
+        FAULT_TARGETS_NODES, FAULT_CLASS_STOP, FAULT_LOSES_POWER, .opposite = FAULT_RESTART),
+    ROW(FAULT_RESTART, "restart", "the nodes that are down start again", FAULT_TARGETS_NODES, FAULT_CLASS_PROCESS,
+        FAULT_PLAIN, .is_end = true),
+    ROW(FAULT_PAUSE, "pause", "the process stops while its clock runs on, as in a GC pause", FAULT_TARGETS_NODES,
+        FAULT_CLASS_PROCESS, FAULT_PAUSES, .opposite = FAULT_RESUME),
+    ROW(FAULT_RESUME, "resume", "a paused process continues and handles everything that arrived in the meantime",
+        FAULT_TARGETS_NODES, FAULT_CLASS_PROCESS, FAULT_PLAIN, .is_end = true),
+    ROW(FAULT_SLOW_CPU, "slow-cpu", "every step takes longer", FAULT_TARGETS_NODES, FAULT_CLASS_PROCESS,
+        FAULT_SLOWS | FAULT_CHANGES_PACE, .unit = FAULT_UNIT_FACTOR, .opposite = FAULT_SLOW_CPU, .neutral = 100),
+    ROW(FAULT_DISK_STALL, "disk-stall", "no disk operation finishes during this time", FAULT_TARGETS_NODES,
+        FAULT_CLASS_DISK, FAULT_RUNS_OUT, .unit = FAULT_UNIT_DURATION, .unmet = "no disk operation had to wait"),
+    ROW(FAULT_DISK_FULL, "disk-full", "writes fail because the disk is full", FAULT_TARGETS_NODES, FAULT_CLASS_DISK,
+        FAULT_FAILS_DISK, .opposite = FAULT_DISK_FREE, .unmet = "no write failed"),
+    ROW(FAULT_DISK_FREE, "disk-free", "the disk has space again", FAULT_TARGETS_NODES, FAULT_CLASS_DISK, FAULT_PLAIN,
+        .is_end = true),
+    ROW(FAULT_FSYNC_FAIL, "fsync-fail", "the next fsyncs fail with an I/O error", FAULT_TARGETS_NODES, FAULT_CLASS_DISK,
+        FAULT_FAILS_DISK, .unit = FAULT_UNIT_TIMES, .unmet = "no fsync followed it"),
+    ROW(FAULT_FLIP_BIT, "flip-bit", "one bit flips in a file of a stopped server", FAULT_TARGETS_NODES,
+        FAULT_CLASS_DISK, FAULT_DAMAGES_FILE, .unit = FAULT_UNIT_FILE),
+    ROW(FAULT_TORN_TAIL, "torn-tail", "the machine loses power while it writes a record", FAULT_TARGETS_NODES,
+        FAULT_CLASS_STOP, FAULT_LOSES_POWER, .opposite = FAULT_RESTART),
+    ROW(FAULT_CLOCK_OFFSET, "clock-offset", "the wall clock is off by this much; timeouts do not notice",
+        FAULT_TARGETS_NODES, FAULT_CLASS_CLOCK, FAULT_STEPS_CLOCK, .unit = FAULT_UNIT_STEP,
+        .opposite = FAULT_CLOCK_OFFSET),
+    ROW(FAULT_CLOCK_DRIFT, "clock-drift", "both clocks of a machine run too fast or too slow, and so do its timeouts",
+        FAULT_TARGETS_NODES, FAULT_CLASS_CLOCK, FAULT_CHANGES_PACE, .unit = FAULT_UNIT_DRIFT,
+        .opposite = FAULT_CLOCK_DRIFT),
+    ROW(FAULT_CLOCK_JUMP, "clock-jump", "the wall clock jumps forwards or backwards; timeouts do not notice",
+        FAULT_TARGETS_NODES, FAULT_CLASS_CLOCK, FAULT_STEPS_CLOCK, .unit = FAULT_UNIT_STEP),
+    ROW(FAULT_DELAY, "delay", "messages on their way from the first group to the second arrive this much later",
+        FAULT_TARGETS_PAIR, FAULT_CLASS_TRAFFIC, FAULT_ONLY_DELAYS, .unit = FAULT_UNIT_DURATION, .is_directed = true),
+    ROW(FAULT_TELL, "tell", "a client's application is told to continue, by a channel outside ZooKeeper",
+        FAULT_TARGETS_NODES, FAULT_CLASS_OTHER, FAULT_PLAIN),
+    ROW(FAULT_EXIT, "exit", "the process exited by itself", FAULT_TARGETS_NODES, FAULT_CLASS_STOP, FAULT_BY_ITSELF),
+    ROW(FAULT_RARE_PATH, "rare-path", "a plug-in took a rare path", FAULT_TARGETS_NODES, FAULT_CLASS_OTHER,
+        FAULT_BY_ITSELF),
+    ROW(FAULT_DATAGRAMS, "datagrams", "the network loses, duplicates or delays datagrams", FAULT_TARGETS_NONE,
+        FAULT_CLASS_OTHER, FAULT_BY_ITSELF),
+    ROW(FAULT_TORN_BATCH, "torn-batch",
+        "a connection between two groups may break after a message while the next one is on its way",
+        FAULT_TARGETS_PAIR, FAULT_CLASS_LINK, FAULT_PLAIN, .unit = FAULT_UNIT_SHARE, .opposite = FAULT_TORN_BATCH,
+        .links = LINK_TORN, .unmet = "it broke no connection"),
+    ROW(FAULT_WIPE_DISK, "wipe-disk", "the disk comes back empty; a running server stops for that and starts again",
+        FAULT_TARGETS_NODES, FAULT_CLASS_DISK, FAULT_REPLACES_DISK, .opposite = FAULT_RESTART),
+    ROW(FAULT_BACKUP_DISK, "backup-disk", "the disk is copied as it is now, for `restore-disk`", FAULT_TARGETS_NODES,
+        FAULT_CLASS_DISK, FAULT_PLAIN),
+    ROW(FAULT_RESTORE_DISK, "restore-disk",
+        "the disk comes back from its last backup; a running server stops for that and starts again",
+        FAULT_TARGETS_NODES, FAULT_CLASS_DISK, FAULT_REPLACES_DISK, .opposite = FAULT_RESTART),
+    ROW(FAULT_OLD_DISK, "old-disk", "a loaded disk is empty, or older than another", FAULT_TARGETS_NODES,
+        FAULT_CLASS_DISK, FAULT_BY_ITSELF),
+    ROW(FAULT_CONFIGURE, "configure",
+        "changes the settings, the list of servers or the id that a server reads at its next start",
+        FAULT_TARGETS_NODES, FAULT_CLASS_OTHER, FAULT_PLAIN, .unit = FAULT_UNIT_CHANGES,
+        .unmet = "none of its servers started afterwards with it"),
+    ROW(FAULT_LOSE_REQUEST, "lose-request", "a client's connection breaks before its next such request arrives",
+        FAULT_TARGETS_NODES, FAULT_CLASS_OTHER, FAULT_OF_CLIENTS | FAULT_HITS_REQUEST, .unit = FAULT_UNIT_REQUEST,
+        .unmet = "no such request followed it"),
+    ROW(FAULT_LOSE_ANSWER, "lose-answer",
+        "a client's next such request is carried out, and its connection breaks before the answer", FAULT_TARGETS_NODES,
+        FAULT_CLASS_OTHER, FAULT_OF_CLIENTS | FAULT_HITS_REQUEST, .unit = FAULT_UNIT_REQUEST,
+        .unmet = "no such request followed it"),
+    ROW(FAULT_EXPIRE, "expire", "a client is cut off from the servers until its session has expired",
+        FAULT_TARGETS_NODES, FAULT_CLASS_OTHER, FAULT_OF_CLIENTS,
+        .unmet = "the client was connected again, or the run ended, before its session expired"),
+    ROW(FAULT_LOSE_DATAGRAM, "lose-datagram", "the next datagram from the first group to the second is lost",
+        FAULT_TARGETS_PAIR, FAULT_CLASS_TRAFFIC, FAULT_HITS_DATAGRAM, .unit = FAULT_UNIT_DATAGRAM, .is_directed = true,
+        .unmet = "no such datagram followed it"),
+    ROW(FAULT_DUPLICATE_DATAGRAM, "duplicate-datagram",
+        "the next datagram from the first group to the second arrives again this much later", FAULT_TARGETS_PAIR,
+        FAULT_CLASS_TRAFFIC, FAULT_HITS_DATAGRAM, .unit = FAULT_UNIT_DATAGRAM, .is_directed = true,
+        .unmet = "no such datagram followed it"),
+    ROW(FAULT_DELAY_DATAGRAM, "delay-datagram",
+        "the next datagram from the first group to the second arrives this much later", FAULT_TARGETS_PAIR,
+        FAULT_CLASS_TRAFFIC, FAULT_HITS_DATAGRAM, .unit = FAULT_UNIT_DATAGRAM, .is_directed = true,
+        .unmet = "no such datagram followed it"),
+    ROW(FAULT_BLOCK_PORT, "block-port",
+        "a firewall between two groups drops the traffic of the election, quorum or client port until the heal",
+        FAULT_TARGETS_PAIR, FAULT_CLASS_CUT, FAULT_PLAIN, .unit = FAULT_UNIT_PORT, .opposite = FAULT_HEAL,
+        .links = LINK_FILTERED),
+    ROW(FAULT_BLACKHOLE, "blackhole",
+        "the connections that two groups have now go silent until the heal; new ones work", FAULT_TARGETS_PAIR,
+        FAULT_CLASS_CUT, FAULT_PLAIN, .opposite = FAULT_HEAL, .links = LINK_FILTERED),
+    ROW(FAULT_HOLD, "hold", "a thread of Apache's server stops for this time when it comes to a method or a line",
+        FAULT_TARGETS_NODES, FAULT_CLASS_PROCESS, FAULT_OF_THREADS, .unit = FAULT_UNIT_HOLD, .opposite = FAULT_HOLD,
+        .unmet = "it held no thread"),
+    ROW(FAULT_HOLD_BACK, "hold-back",
+        "these threads of Apache's server stop until its next hold begins, at most for this time", FAULT_TARGETS_NODES,
+        FAULT_CLASS_PROCESS, FAULT_OF_THREADS, .unit = FAULT_UNIT_HOLD, .opposite = FAULT_HOLD_BACK,
+        .unmet = "it held no thread back"),
 };
 
 const char *fault_port_name(int64_t channel)
@@ -156,19 +164,26 @@ const struct fault_info *fault_info(enum fault_kind kind)
     return &infos[kind];
 }
 
+uint64_t faults_that_are(unsigned what)
+{
+    uint64_t kinds = 0;
+    for (int32_t kind = 0; kind < FAULT_KIND_COUNT; kind++) {
+        kinds |= fault_is(kind, what) ? FAULT_BIT(kind) : 0;
+    }
+    return kinds;
+}
+
 bool fault_is_end(enum fault_kind kind, int64_t value)
 {
     const struct fault_info *info = fault_info(kind);
-    bool is_amount = info->unit != FAULT_UNIT_NONE && info->unit != FAULT_UNIT_FILE &&
-                     info->unit != FAULT_UNIT_CHANGES && info->unit != FAULT_UNIT_REQUEST &&
-                     info->unit != FAULT_UNIT_DATAGRAM && info->unit != FAULT_UNIT_PORT;
+    bool is_amount = info->unit != FAULT_UNIT_NONE && info->unit < FAULT_UNIT_FILE;
     return info->is_end || (is_amount && value == info->neutral);
 }
 
 bool fault_find(const char *name, enum fault_kind *kind)
 {
     for (unsigned i = FAULT_NONE + 1; i < FAULT_KIND_COUNT; i++) {
-        if (fault_is_injected((int32_t)i) && strcmp(infos[i].name, name) == 0) {
+        if (!fault_is((int32_t)i, FAULT_BY_ITSELF) && strcmp(infos[i].name, name) == 0) {
             *kind = (enum fault_kind)i;
             return true;
         }
@@ -453,7 +468,7 @@ static bool apply_to_node(struct world *world, uint32_t index, const struct faul
         apply_to_clock(world, index, fault);
         return true;
     case FAULT_CLASS_OTHER:
-        if ((FAULTS_OF_CLIENTS & FAULT_BIT(fault->kind)) != 0) {
+        if (fault_is((int32_t)fault->kind, FAULT_OF_CLIENTS)) {
             return world->nodes[index].kind != NODE_SERVER;
         }
         ensure(fault->kind == FAULT_TELL || fault->kind == FAULT_CONFIGURE);
@@ -498,7 +513,7 @@ static void describe(const struct world *world, const struct fault *fault, char 
         g_autoptr(GString) request = g_string_new(NULL);
         fault_request_print(request, fault->value);
         g_strlcat(text, request->str, size);
-    } else if (fault_is_of_threads((int32_t)fault->kind)) {
+    } else if (fault_is((int32_t)fault->kind, FAULT_OF_THREADS)) {
         size_t used = strlen(text);
         snprintf(text + used, size - used, " %s", thread_hold_text(fault->value));
     } else if (infos[fault->kind].unit == FAULT_UNIT_PORT) {
@@ -523,7 +538,7 @@ static struct pool_text keep_set(const struct world *world, const struct node_se
 
 static int64_t recorded_value(const struct fault *fault)
 {
-    bool is_hold = fault_is_of_threads((int32_t)fault->kind) && fault->value != 0;
+    bool is_hold = fault_is((int32_t)fault->kind, FAULT_OF_THREADS) && fault->value != 0;
     return is_hold ? thread_hold_of(fault->value)->ms * (int64_t)NS_PER_MS : fault->value;
 }
 
@@ -539,13 +554,13 @@ static void add_row(struct world *world, const struct fault *fault, uint32_t nod
         row->b = keep_set(world, &fault->b);
         row->value =
             infos[fault->kind].unit == FAULT_UNIT_NONE && fault->kind != FAULT_BLACKHOLE ? 0 : recorded_value(fault);
-        row->value /= fault_is_of_datagram(row->kind) ? FAULT_DATAGRAM_NS : 1;
+        row->value /= fault_is(row->kind, FAULT_HITS_DATAGRAM) ? FAULT_DATAGRAM_NS : 1;
     }
     row->is_end = fault_is_end(fault->kind, fault->value);
-    if (fault_is_of_threads(row->kind) && !row->is_end) {
+    if (fault_is(row->kind, FAULT_OF_THREADS) && !row->is_end) {
         row->argument = record_string(world->record, thread_hold_text(fault->value));
     }
-    row->lasts_ns = fault->kind == FAULT_DISK_STALL ? fault->value : 0;
+    row->lasts_ns = fault_is(row->kind, FAULT_RUNS_OUT) ? fault->value : 0;
 }
 
 static uint32_t apply_to_nodes(struct world *world, const struct fault *fault, const struct fault_note *note)
@@ -579,15 +594,15 @@ static uint32_t carry_out(struct world *world, const struct fault *fault, const 
     if (fault->kind == FAULT_NONE) {
         return 0;
     }
-    ensure(fault_is_injected((int32_t)fault->kind));
+    ensure(!fault_is((int32_t)fault->kind, FAULT_BY_ITSELF));
     if (fault->kind != FAULT_ISOLATE && infos[fault->kind].targets == FAULT_TARGETS_NODES) {
         return apply_to_nodes(world, fault, note);
     }
-    uint32_t count = fault->kind == FAULT_RESET                   ? apply_reset(world, fault)
-                     : fault->kind == FAULT_BLACKHOLE             ? apply_blackhole(world, fault)
-                     : fault->kind == FAULT_DELAY                 ? apply_delay(world, fault)
-                     : fault_is_of_datagram((int32_t)fault->kind) ? 1
-                                                                  : apply_to_paths(world, fault);
+    uint32_t count = fault->kind == FAULT_RESET                            ? apply_reset(world, fault)
+                     : fault->kind == FAULT_BLACKHOLE                      ? apply_blackhole(world, fault)
+                     : fault->kind == FAULT_DELAY                          ? apply_delay(world, fault)
+                     : fault_is((int32_t)fault->kind, FAULT_HITS_DATAGRAM) ? 1
+                                                                           : apply_to_paths(world, fault);
     if (count > 0 || !is_undoing) {
         add_row(world, fault, only_member(&fault->a), only_member(&fault->b), note);
     }

@@ -83,10 +83,6 @@ enum fault_kind {
 #define FAULT_BIT(kind) (UINT64_C(1) << (kind))
 _Static_assert(FAULT_KIND_COUNT <= 64, "a bit for each");
 
-#define FAULTS_OF_CLIENTS (FAULT_BIT(FAULT_LOSE_REQUEST) | FAULT_BIT(FAULT_LOSE_ANSWER) | FAULT_BIT(FAULT_EXPIRE))
-#define FAULTS_OF_THREADS (FAULT_BIT(FAULT_HOLD) | FAULT_BIT(FAULT_HOLD_BACK))
-#define FAULTS_OF_FIREWALLS (FAULT_BIT(FAULT_BLOCK_PORT) | FAULT_BIT(FAULT_BLACKHOLE))
-
 /* "election"; NULL for a channel that is no port of a ZooKeeper server. */
 const char *fault_port_name(int64_t channel);
 
@@ -121,15 +117,35 @@ enum fault_targets {
     FAULT_TARGETS_OPTIONAL, /* a and b, or neither */
 };
 
+/* A kind has one class and any traits.  Each has a bit of its own, so that fault_is() can ask for several. */
 enum fault_class {
-    FAULT_CLASS_OTHER,
-    FAULT_CLASS_CUT,     /* nothing passes a link, or some of its connections */
-    FAULT_CLASS_LINK,    /* another lasting change of links */
-    FAULT_CLASS_TRAFFIC, /* it hits what is under way, and leaves the links as they are */
-    FAULT_CLASS_STOP,    /* the process ends */
-    FAULT_CLASS_PROCESS, /* the process starts, pauses or changes its speed */
-    FAULT_CLASS_DISK,
-    FAULT_CLASS_CLOCK,
+    FAULT_CLASS_OTHER = 1 << 0,
+    FAULT_CLASS_CUT = 1 << 1,     /* nothing passes a link, or some of its connections */
+    FAULT_CLASS_LINK = 1 << 2,    /* another lasting change of links */
+    FAULT_CLASS_TRAFFIC = 1 << 3, /* it hits what is under way, and leaves the links as they are */
+    FAULT_CLASS_STOP = 1 << 4,    /* the process ends */
+    FAULT_CLASS_PROCESS = 1 << 5, /* the process starts, pauses or changes its speed */
+    FAULT_CLASS_DISK = 1 << 6,
+    FAULT_CLASS_CLOCK = 1 << 7,
+};
+
+enum fault_trait {
+    FAULT_PLAIN = 0,
+    FAULT_BY_ITSELF = 1 << 8,      /* a node or the network does it, so it is only recorded and never applied */
+    FAULT_RUNS_OUT = 1 << 9,       /* it ends by itself after the time that is its value */
+    FAULT_LOSES_POWER = 1 << 10,   /* unsynced writes may be lost, and peers see no connection close */
+    FAULT_PAUSES = 1 << 11,        /* the process takes no step until a resume */
+    FAULT_SLOWS = 1 << 12,         /* a link or a processor takes longer for everything */
+    FAULT_CHANGES_PACE = 1 << 13,  /* a node's timers no longer keep to the true time */
+    FAULT_STEPS_CLOCK = 1 << 14,   /* only the wall clock changes */
+    FAULT_ONLY_DELAYS = 1 << 15,   /* all that a connection carries still arrives */
+    FAULT_FAILS_DISK = 1 << 16,    /* disk operations report errors */
+    FAULT_DAMAGES_FILE = 1 << 17,  /* durable octets change, in the kind of file that is its value */
+    FAULT_REPLACES_DISK = 1 << 18, /* the node forgets what it had made durable, against which no protocol is proof */
+    FAULT_OF_CLIENTS = 1 << 19,    /* sim/run/client_faults.c makes it */
+    FAULT_HITS_REQUEST = 1 << 20,  /* one request or its answer, and then it is used up */
+    FAULT_HITS_DATAGRAM = 1 << 21, /* likewise; sim/time/clockwork_datagrams.c makes it */
+    FAULT_OF_THREADS = 1 << 22,    /* of Apache's server */
 };
 
 enum fault_unit {
@@ -140,12 +156,13 @@ enum fault_unit {
     FAULT_UNIT_STEP,     /* nanoseconds, perhaps negative */
     FAULT_UNIT_DRIFT,    /* parts per million, perhaps negative */
     FAULT_UNIT_TIMES,
+    FAULT_UNIT_HOLD, /* thread_hold.h; a row has the time in nanoseconds, and the whole hold as its argument */
+    /* The following are no amounts, so no value of theirs ends a fault. */
     FAULT_UNIT_FILE,     /* enum file_kind */
     FAULT_UNIT_CHANGES,  /* sim/scenario/scenario_configure.h */
     FAULT_UNIT_REQUEST,  /* enum fault_request */
     FAULT_UNIT_DATAGRAM, /* nanoseconds * FAULT_DATAGRAM_NS + how many datagrams pass first; a row has only the time */
     FAULT_UNIT_PORT,     /* enum channel */
-    FAULT_UNIT_HOLD,     /* thread_hold.h; a row has the time in nanoseconds, and the whole hold as its argument */
 };
 #define FAULT_DATAGRAM_NS 4096
 
@@ -166,30 +183,27 @@ struct fault_info {
     const char *description; /* one line */
     enum fault_targets targets;
     enum fault_class class;
+    unsigned traits; /* enum fault_trait */
     enum fault_unit unit;
     enum fault_kind opposite; /* what `for TIME` applies with the neutral value; FAULT_NONE: it does not last */
     int64_t neutral;          /* the value that does no harm */
     unsigned links;           /* the enum link_state that it sets or ends */
     bool is_directed;         /* a -> b instead of a | b */
     bool is_end;              /* it only ends other faults */
+    const char *unmet;        /* if it waits for something to hit: the words for "that did not come" */
 };
 
 const struct fault_info *fault_info(enum fault_kind kind);
 
-static inline bool fault_is(int32_t kind, enum fault_class class)
+/* Whether the kind has any of these classes and traits. */
+static inline bool fault_is(int32_t kind, unsigned what)
 {
-    return fault_info((enum fault_kind)kind)->class == class;
+    const struct fault_info *info = fault_info((enum fault_kind)kind);
+    return (((unsigned)info->class | info->traits) & what) != 0;
 }
 
-static inline bool fault_is_of_datagram(int32_t kind)
-{
-    return fault_info((enum fault_kind)kind)->unit == FAULT_UNIT_DATAGRAM;
-}
-
-static inline bool fault_is_of_threads(int32_t kind)
-{
-    return kind == FAULT_HOLD || kind == FAULT_HOLD_BACK;
-}
+/* The mask of all such kinds. */
+uint64_t faults_that_are(unsigned what);
 
 struct fault {
     enum fault_kind kind;
@@ -203,16 +217,9 @@ static inline bool fault_ends_process(int32_t kind)
     return fault_is(kind, FAULT_CLASS_STOP);
 }
 
-/* Whether the node forgets what it had made durable, against which no protocol is proof. */
-static inline bool fault_replaces_disk(int32_t kind)
+static inline bool fault_changes_life(int32_t kind)
 {
-    return kind == FAULT_WIPE_DISK || kind == FAULT_RESTORE_DISK;
-}
-
-/* False for what a node or the network does by itself, which no scenario can name as a fault. */
-static inline bool fault_is_injected(int32_t kind)
-{
-    return kind != FAULT_EXIT && kind != FAULT_RARE_PATH && kind != FAULT_DATAGRAMS && kind != FAULT_OLD_DISK;
+    return fault_ends_process(kind) || kind == FAULT_RESTART;
 }
 
 static inline bool fault_is_exit(const struct fault_row *row, enum exit_reason reason)

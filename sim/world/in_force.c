@@ -71,7 +71,7 @@ static bool undoes(enum fault_kind ending, enum fault_kind kind)
 /* While a disk is replaced, a crash of its own keeps the server down. */
 static bool lasts(enum fault_kind kind)
 {
-    return (fault_info(kind)->opposite != FAULT_NONE && !fault_replaces_disk((int32_t)kind)) ||
+    return (fault_info(kind)->opposite != FAULT_NONE && !fault_is((int32_t)kind, FAULT_REPLACES_DISK)) ||
            kind == FAULT_CLOCK_JUMP;
 }
 
@@ -176,7 +176,7 @@ static void forget_what_is_over(struct in_force *force)
     for (guint i = force->faults->len; i-- > 0;) {
         struct held *held = force->faults->pdata[i];
         bool stops = fault_ends_process((int32_t)held->kind);
-        for (guint k = held->places->len; (stops || held->kind == FAULT_PAUSE) && k-- > 0;) {
+        for (guint k = held->places->len; (stops || fault_is((int32_t)held->kind, FAULT_PAUSES)) && k-- > 0;) {
             const struct world_node *node = &force->world->nodes[place_at(held->places, k).from];
             if (stops ? node->life == LIFE_UP || node->starting : !node->paused) {
                 g_array_remove_index(held->places, k);
@@ -215,7 +215,7 @@ uint64_t in_force_note(struct in_force *force, const struct fault *fault, struct
     if (tag.term != TERM_OWN && fault_is_end(fault->kind, fault->value)) {
         return end_all(force, fault, tag.id);
     }
-    if (fault_ends_process((int32_t)fault->kind) || fault->kind == FAULT_PAUSE) {
+    if (fault_is((int32_t)fault->kind, FAULT_CLASS_STOP | FAULT_PAUSES)) {
         forget_what_is_over(force);
     }
     if (lasts(fault->kind)) {

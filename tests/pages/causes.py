@@ -234,6 +234,7 @@ def test_reasons_of_lost_connections(folder):
     for text in (answer, run(folder, "check", "large.db")):
         check(re.search(r"a request had 655\d\d bytes, and jute.maxbuffer is 65536", text), text)
     for lines, reason in (("at 3s crash servers", "had crashed"), ("at 3s kill servers", "lost its power"),
+                          ("at 3s torn-tail servers", "lost its power"),
                           ("at 3s lose-answer client 1 write", "had reset it"),
                           ("at 3s isolate clients\nat 4s crash servers", "between them was cut"),
                           ("at 3s pause servers", "that server was paused"),
@@ -245,6 +246,13 @@ def test_reasons_of_lost_connections(folder):
             f"clients 1\nworkload register rate=2/s keys=1 value=980\n{lines}\nrun for 20s\nexpect disconnections = 0\n")
         answer = run(folder, "run", "lost.scn")
         check(re.search(f"client-1 lost its connection to server-., .*{reason}", answer), f"{lines}: {answer}")
+
+
+def test_each_power_loss_is_called_one(folder):
+    for fault in "kill", "torn-tail":
+        Path(folder, "off.scn").write_text(f"clients 1\nat 2s {fault} leader\nexpect leaders = 1\nrun for 20s\n")
+        answer = run(folder, "run", "off.scn", "--diagnosis=quick")
+        check("(a power loss that hits the leader)" in answer, answer)
 
 
 def test_written_lines_stay(folder):

@@ -221,7 +221,7 @@ static void add_chaos(GString *out)
              "`full`, `lean`, `dense`, `large`; all but `full` may be shorter than the scenario says; default: `full` "
              "|\n\nChaos can inject these faults:");
     for (size_t i = 0; i < FAULT_KIND_COUNT; i++) {
-        if (((chaos_kinds() | FAULTS_OF_CLIENTS | FAULTS_OF_THREADS) >> i & 1U) != 0) {
+        if (((chaos_kinds() | faults_that_are(FAULT_OF_CLIENTS | FAULT_OF_THREADS)) >> i & 1U) != 0) {
             g_string_append_printf(out, " `%s`", fault_info((enum fault_kind)i)->name);
         }
     }

@@ -97,7 +97,7 @@ static bool misses_znodes_since(const struct record *record, int64_t from_ns)
 {
     bool has_lost_disk = false;
     for (guint i = 0; i < record->faults->len; i++) {
-        has_lost_disk |= fault_replaces_disk(record_fault_at(record, i)->kind);
+        has_lost_disk |= fault_is(record_fault_at(record, i)->kind, FAULT_REPLACES_DISK);
     }
     for (guint i = 0; has_lost_disk && i < record->operations->len; i++) {
         const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
@@ -123,7 +123,7 @@ static unsigned what_it_touches(const struct run *run)
     for (guint i = 0; i < run->trail->faults->len; i++) {
         int32_t kind = (int32_t)g_array_index(run->trail->faults, struct applied_fault, i).fault.kind;
         touches |= AFFECTS_LOSS | AFFECTS_RETURN; /* whoever was away synchronises after the repair */
-        touches |= fault_ends_process(kind) && kind != FAULT_CRASH ? AFFECTS_POWER : 0U;
+        touches |= fault_is(kind, FAULT_LOSES_POWER) ? AFFECTS_POWER : 0U;
     }
     return touches;
 }
@@ -161,8 +161,8 @@ static bool follows_power_loss(const struct finding *finding)
     bool does = false;
     for (guint i = 0; i < finding->record->faults->len; i++) {
         const struct fault_row *row = record_fault_at(finding->record, i);
-        does |= (row->kind == FAULT_KILL || row->kind == FAULT_TORN_TAIL) && row->time_ns <= harm_ns &&
-                row->node >= 0 && record_node_at(finding->record, row->node)->is_server;
+        does |= fault_is(row->kind, FAULT_LOSES_POWER) && row->time_ns <= harm_ns && row->node >= 0 &&
+                record_node_at(finding->record, row->node)->is_server;
     }
     return does && finding->bug == NULL && g_strcmp0(finding->variant, VARIANT_LOST_DISK) != 0;
 }

@@ -4,7 +4,7 @@
 #include "protocol/wire/op.h"
 
 /* These let an operation fail while its node lives on, and may repeat it. */
-#define FAILING (FAULTS_OF_LOSSES | FAULT_BIT(FAULT_FSYNC_FAIL) | FAULT_BIT(FAULT_DISK_FULL))
+#define FAILING (FAULT_HITS_REQUEST | FAULT_FAILS_DISK)
 
 /* A priority is a number with these fields, and the class above them. */
 #define DEPTH_SHIFT 16
@@ -80,7 +80,7 @@ uint64_t point_path_kinds_left(const struct point_path *path, const struct point
 static void print_path(const struct point_path *path, const struct point_plan *plan, GString *out)
 {
     if (path->before != NULL) {
-        unsigned stops = count_faults(path, FAULT_BIT(FAULT_CRASH) | FAULT_BIT(FAULT_KILL));
+        unsigned stops = count_faults(path, faults_that_are(FAULT_CLASS_STOP));
         bool stays = fault_ends_process((int32_t)path->kind) && !is_within(stops, plan->budgets[FAULT_RESTART]);
         print_path(path->before, plan, out);
         listed_point_print(out, path->at, path->kind, stays);
@@ -112,7 +112,7 @@ static uint64_t key_of(const struct point_path *path)
 static enum path_class class_of(struct frontier *frontier, const struct point_path *path)
 {
     const struct point_path *before = path->before;
-    bool is_retry = before->is_typical && (FAULT_BIT(path->kind) & FAILING) != 0 && path->at->point.visit == 1 &&
+    bool is_retry = before->is_typical && fault_is((int32_t)path->kind, FAILING) && path->at->point.visit == 1 &&
                     path->at->node == before->at->node && path->at->point.site == before->at->point.site;
     if (count(frontier->counts, key_of(path)) == 0) {
         return path->depth == 1 ? PATH_FIRST_VISIT : PATH_NEW_PLACE;

@@ -371,9 +371,9 @@ void tracker_on_fault(struct tracker *tracker, int32_t kind)
     if (fault_ends_process(kind)) {
         tracker_end_instant(tracker);
         tracker_start(tracker);
-    } else if (kind == FAULT_PAUSE || kind == FAULT_RESUME) {
-        set_paused(tracker, kind == FAULT_PAUSE);
-    } else if (kind == FAULT_CLOCK_DRIFT || kind == FAULT_SLOW_CPU) {
+    } else if (fault_is(kind, FAULT_PAUSES) || kind == FAULT_RESUME) {
+        set_paused(tracker, kind != FAULT_RESUME);
+    } else if (fault_is(kind, FAULT_CHANGES_PACE)) {
         tracker->is_untimed = true;
     } else if (kind == FAULT_TELL && tracker->model->on_tell != NULL) {
         tracker->model->on_tell(tracker);

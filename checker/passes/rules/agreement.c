@@ -56,7 +56,7 @@ static bool is_down_at_end(const struct record *record, guint node)
 {
     for (guint i = record->faults->len; i-- > 0;) {
         const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
-        if (fault->node == (int32_t)node && (fault_ends_process(fault->kind) || fault->kind == FAULT_RESTART)) {
+        if (fault->node == (int32_t)node && fault_changes_life(fault->kind)) {
             return fault->kind != FAULT_RESTART;
         }
     }

@@ -192,13 +192,13 @@ static void observe(void *context, const struct observation_row *row)
 static void suffer(void *context, const struct fault_row *row)
 {
     struct connecting *self = context;
-    bool changes_life = fault_ends_process(row->kind) || row->kind == FAULT_RESTART;
+    bool changes_life = fault_changes_life(row->kind);
     if (row->kind == FAULT_RESET) {
         advance(self, row->time_ns);
         for (guint node = 0; node < self->record->nodes->len; node++) {
             self->machines[node].was_hit |= row->node < 0 || row->peer < 0 || row->node == (int32_t)node;
         }
-    } else if (row->node >= 0 && (changes_life || row->kind == FAULT_CLOCK_JUMP || row->kind == FAULT_CLOCK_OFFSET)) {
+    } else if (row->node >= 0 && (changes_life || fault_is(row->kind, FAULT_STEPS_CLOCK))) {
         advance(self, row->time_ns);
         struct machine *machine = &self->machines[row->node];
         machine->was_hit = true;

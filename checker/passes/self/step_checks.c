@@ -87,7 +87,7 @@ static bool was_damaged(const struct history *history, const struct observation_
 {
     for (guint i = 0; i < history->record->faults->len; i++) {
         const struct fault_row *fault = &g_array_index(history->record->faults, struct fault_row, i);
-        bool harms_disk = fault->kind == FAULT_FLIP_BIT || fault_replaces_disk(fault->kind);
+        bool harms_disk = fault_is(fault->kind, FAULT_DAMAGES_FILE | FAULT_REPLACES_DISK);
         if (harms_disk && fault->node == row->node && fault->seq < row->seq) {
             return true;
         }

@@ -203,9 +203,9 @@ static void observe(void *context, const struct observation_row *row)
 static void strike(void *context, const struct fault_row *row)
 {
     const struct disks *disks = context;
-    if (row->kind == FAULT_FLIP_BIT && row->node >= 0) {
+    if (fault_is(row->kind, FAULT_DAMAGES_FILE) && row->node >= 0) {
         disks->is_damaged[row->node] = true;
-    } else if (fault_replaces_disk(row->kind) && row->node >= 0) {
+    } else if (fault_is(row->kind, FAULT_REPLACES_DISK) && row->node >= 0) {
         disks->stored[row->node] = (struct stored){0};
     }
 }

@@ -57,16 +57,10 @@ static unsigned excuses_of(enum exit_reason reason)
 static unsigned harm_of(const struct fault_row *fault)
 {
     bool is_confined = fault->origin == ORIGIN_CHAOS && fault->value >= 0 && fault->value < __builtin_ctz(HARM_FULL);
-    switch (fault->kind) {
-    case FAULT_FLIP_BIT:
+    if (fault_is(fault->kind, FAULT_DAMAGES_FILE)) {
         return is_confined ? 1U << fault->value : HARM_LOG | HARM_SNAPSHOT | HARM_EPOCHS;
-    case FAULT_DISK_FULL:
-        return HARM_FULL;
-    case FAULT_FSYNC_FAIL:
-        return HARM_FAILED;
-    default:
-        return 0;
     }
+    return fault->kind == FAULT_DISK_FULL ? HARM_FULL : fault_is(fault->kind, FAULT_FAILS_DISK) ? HARM_FAILED : 0;
 }
 
 /* A server that has never read its disk was given one that somebody else wrote. */

@@ -65,9 +65,9 @@ static void recover(struct promises *promises, const struct observation_row *row
 static void strike(void *context, const struct fault_row *row)
 {
     const struct promises *promises = context;
-    if (row->kind == FAULT_FLIP_BIT && row->node >= 0) {
+    if (fault_is(row->kind, FAULT_DAMAGES_FILE) && row->node >= 0) {
         promises->is_damaged[row->node] = true;
-    } else if (fault_replaces_disk(row->kind) && row->node >= 0) {
+    } else if (fault_is(row->kind, FAULT_REPLACES_DISK) && row->node >= 0) {
         promises->last[row->node] = NULL;
     }
 }

@@ -18,7 +18,7 @@ static bool is_injected(const struct record *record, const struct observation_ro
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
         if (fault->node == row->node && fault->seq < row->seq) {
-            is_damaged = fault->kind == FAULT_FLIP_BIT || (is_damaged && fault->kind != FAULT_WIPE_DISK);
+            is_damaged = fault_is(fault->kind, FAULT_DAMAGES_FILE) || (is_damaged && fault->kind != FAULT_WIPE_DISK);
         }
     }
     return is_damaged && row->bad_restore.source != RESTORE_PURGED && (row->bad_restore.signs & SIGN_OF_FILES) != 0;

@@ -473,7 +473,7 @@ static void find_servers(struct zab *zab)
 
 static void follow_fault(struct zab *zab, const struct fault_row *fault)
 {
-    if (fault_replaces_disk(fault->kind) && fault->node >= 0 && zab->server_of[fault->node] != NO_INDEX) {
+    if (fault_is(fault->kind, FAULT_REPLACES_DISK) && fault->node >= 0 && zab->server_of[fault->node] != NO_INDEX) {
         struct server *server = &zab->servers[zab->server_of[fault->node]];
         server->lost = MAX(server->lost, server->durable);
         server->durable = 0;

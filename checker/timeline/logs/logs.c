@@ -370,7 +370,7 @@ void logs_set_state(struct logs *logs, int32_t node, guint snapshot, enum log_li
 void logs_take_fault(struct logs *logs, const struct fault_row *fault)
 {
     if (fault->node >= 0 && logs->nodes[fault->node].has_log && fault_ends_process(fault->kind)) {
-        bool is_power_loss = fault->kind == FAULT_KILL || fault->kind == FAULT_TORN_TAIL;
+        bool is_power_loss = fault_is(fault->kind, FAULT_LOSES_POWER);
         const struct log_node *log = &logs->nodes[fault->node];
         logs_set_state(logs, fault->node, log->snapshot,
                        is_power_loss || log->life == LOG_POWER_LOST ? LOG_POWER_LOST : LOG_CRASHED);

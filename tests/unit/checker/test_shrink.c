@@ -148,7 +148,7 @@ static void a_plan_of_any_scenario_repeats_the_run(void)
     }
 }
 
-static struct fault example_of(enum fault_kind kind, int64_t file)
+static struct fault example_of(enum fault_kind kind, int64_t variant)
 {
     static const int64_t values[FAULT_KIND_COUNT] = {
         [FAULT_SLOW_LINK] = 350,      [FAULT_LOSS] = 12345,         [FAULT_FLAKY] = 300001,
@@ -156,7 +156,7 @@ static struct fault example_of(enum fault_kind kind, int64_t file)
         [FAULT_CLOCK_OFFSET] = -5001, [FAULT_CLOCK_DRIFT] = -321,   [FAULT_CLOCK_JUMP] = 2468000000,
         [FAULT_DELAY] = 7000,         [FAULT_TORN_BATCH] = 54321,
     };
-    struct fault fault = {.kind = kind, .value = kind == FAULT_FLIP_BIT ? file : values[kind]};
+    struct fault fault = {.kind = kind, .value = values[kind] + variant};
     enum fault_targets targets = fault_info(kind)->targets;
     if (targets != FAULT_TARGETS_NONE) {
         node_set_add(&fault.a, 0);
@@ -198,23 +198,22 @@ static void every_kind_of_fault_comes_back(void)
 {
     struct plan *base;
     record_free(run("servers 3\nclients 2\nrun for 300ms\n", 1, &base));
-    for (unsigned kind = FAULT_NONE + 1; kind < FAULT_EXIT; kind++) {
-        for (int64_t file = 0; file < (kind == FAULT_FLIP_BIT ? 5 : 1); file++) {
-            struct fault fault = example_of((enum fault_kind)kind, file);
+    for (int32_t kind = FAULT_NONE + 1; kind < FAULT_KIND_COUNT; kind++) {
+        const struct fault_info *info = fault_info((enum fault_kind)kind);
+        /* These need more of a run than this one has, or bring other faults with them. */
+        if (kind == FAULT_CONFIGURE || fault_is(kind, FAULT_BY_ITSELF | FAULT_OF_CLIENTS | FAULT_HITS_DATAGRAM |
+                                                          FAULT_OF_THREADS | FAULT_REPLACES_DISK)) {
+            continue;
+        }
+        int64_t variants = info->unit == FAULT_UNIT_FILE ? 5 : info->unit == FAULT_UNIT_PORT ? CHANNEL_ELECTION + 1 : 1;
+        for (int64_t variant = 0; variant < variants; variant++) {
+            struct fault fault = example_of((enum fault_kind)kind, variant);
             comes_back(base, &fault, 0);
-            if (fault_info((enum fault_kind)kind)->opposite != FAULT_NONE) {
+            if (info->opposite != FAULT_NONE) {
                 comes_back(base, &fault, SECOND / 9);
             }
         }
     }
-    for (int64_t port = 0; fault_port_name(port) != NULL; port++) {
-        struct fault fault = example_of(FAULT_BLOCK_PORT, 0);
-        fault.value = port;
-        comes_back(base, &fault, 0);
-        comes_back(base, &fault, SECOND / 9);
-    }
-    struct fault blackhole = example_of(FAULT_BLACKHOLE, 0);
-    comes_back(base, &blackhole, SECOND / 9);
     plan_free(base);
 }
 

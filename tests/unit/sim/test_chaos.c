@@ -166,7 +166,7 @@ static void check_every_kind_comes(void)
     }
     uint32_t ends = FAULT_BIT(FAULT_HEAL) | FAULT_BIT(FAULT_UNCLOG) | FAULT_BIT(FAULT_RESTART) |
                     FAULT_BIT(FAULT_RESUME) | FAULT_BIT(FAULT_DISK_FREE);
-    CHECK_INT(seen, (chaos_kinds() & ~FAULTS_OF_FIREWALLS) | ends);
+    CHECK_INT(seen, (chaos_kinds() & ~(FAULT_BIT(FAULT_BLOCK_PORT) | FAULT_BIT(FAULT_BLACKHOLE))) | ends);
 }
 
 static bool is_of_shift(const struct chaos_step *step)

@@ -623,6 +623,46 @@ static void every_fault_has_a_name_that_finds_it(void)
     CHECK(!fault_find("earthquake", &found));
 }
 
+/* Checks, stories and chaos trust the table, and never look at the world. */
+static void every_fault_does_what_its_row_says(void)
+{
+    for (int32_t kind = FAULT_NONE + 1; kind < FAULT_KIND_COUNT; kind++) {
+        const struct fault_info *info = fault_info((enum fault_kind)kind);
+        CHECK_INT(__builtin_popcount(info->class), 1);
+        CHECK_INT(fault_is(kind, FAULT_HITS_REQUEST), info->unit == FAULT_UNIT_REQUEST);
+        CHECK_INT(fault_is(kind, FAULT_HITS_DATAGRAM), info->unit == FAULT_UNIT_DATAGRAM);
+        CHECK_INT(fault_is(kind, FAULT_OF_THREADS), info->unit == FAULT_UNIT_HOLD);
+        CHECK_INT(fault_is(kind, FAULT_DAMAGES_FILE), info->unit == FAULT_UNIT_FILE);
+        if (fault_is(kind, FAULT_BY_ITSELF | FAULT_OF_THREADS) || info->is_end) {
+            continue;
+        }
+        int64_t value = info->unit == FAULT_UNIT_FILE   ? FILE_LOG
+                        : info->unit == FAULT_UNIT_PORT ? CHANNEL_QUORUM
+                        : info->unit == FAULT_UNIT_NONE ? 0
+                                                        : 300;
+        uint32_t peer = info->targets == FAULT_TARGETS_PAIR ? S1 : NODE_NONE;
+        struct toy_world toy = settled();
+        toy_fault(&toy, FAULT_BACKUP_DISK, S3, NODE_NONE, 0);
+        toy_fault(&toy, FAULT_CRASH, S3, NODE_NONE, 0);
+        const struct world_node *node = &toy.world->nodes[S2];
+        const struct path *path = network_path(&toy.world->network, S2, S1);
+        instant_ns now = toy.world->now, wall = clock_read_wall(&node->clock, now);
+        bool needs_stop = toy_fault(&toy, (enum fault_kind)kind, S2, peer, value) == 0;
+        CHECK_INT(fault_ends_process(kind), node->life != LIFE_UP);
+        CHECK_INT(fault_is(kind, FAULT_LOSES_POWER), node->life == LIFE_OFF);
+        CHECK_INT(fault_is(kind, FAULT_PAUSES), node->paused);
+        CHECK_INT(fault_is(kind, FAULT_SLOWS), node->slow_percent != 100 || path->slow_percent != 100);
+        CHECK_INT(fault_is(kind, FAULT_CHANGES_PACE), node->slow_percent != 100 || node->clock.drift_ppm != 0);
+        CHECK_INT(fault_is(kind, FAULT_STEPS_CLOCK), clock_read_wall(&node->clock, now) != wall);
+        CHECK_INT(fault_is(kind, FAULT_FAILS_DISK), node->disk.full || node->disk.failing_fsyncs > 0);
+        CHECK_INT(fault_is(kind, FAULT_RUNS_OUT), node->disk_stalled_until > now);
+        CHECK_INT(fault_is(kind, FAULT_CLASS_CUT), path_passage(path, NULL) != PASSAGE_OPEN);
+        CHECK_INT(fault_is(kind, FAULT_DAMAGES_FILE | FAULT_REPLACES_DISK),
+                  needs_stop && peer == NODE_NONE && toy_fault(&toy, (enum fault_kind)kind, S3, peer, value) > 0);
+        toy_world_free(&toy);
+    }
+}
+
 static void faults_are_recorded_with_the_names_of_their_nodes(void)
 {
     struct toy_world toy = settled();
@@ -681,6 +721,7 @@ static const struct test_case cases[] = {
     {"a wall clock that jumps moves no timer", a_wall_clock_that_jumps_moves_no_timer},
     {"a clock offset is from the true time", a_clock_offset_is_from_the_true_time},
     {"every fault has a name that finds it", every_fault_has_a_name_that_finds_it},
+    {"every fault does what its row says", every_fault_does_what_its_row_says},
     {"faults are recorded with the names of their nodes", faults_are_recorded_with_the_names_of_their_nodes},
     {NULL, NULL},
 };

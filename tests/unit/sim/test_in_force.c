@@ -106,8 +106,8 @@ static bool has_same_blackholes(const struct world *world, const struct world *a
 /* Holds need a jar, so tests/java/holds.py overlaps them. */
 static bool has_end(enum fault_kind kind)
 {
-    return (fault_info(kind)->opposite != FAULT_NONE && !fault_is_of_threads((int32_t)kind)) ||
-           kind == FAULT_DISK_STALL;
+    return (fault_info(kind)->opposite != FAULT_NONE && !fault_is((int32_t)kind, FAULT_OF_THREADS)) ||
+           fault_is((int32_t)kind, FAULT_RUNS_OUT);
 }
 
 /* Side 1 is wider than side 0.  Side 2 is its reverse, or another node. */
