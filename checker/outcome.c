@@ -7,7 +7,6 @@
 #include "sim/host/lost.h"
 #include "sim/text/json.h"
 #include "sim/text/json_read.h"
-#include "sim/text/plural.h"
 
 #define COMMA ", "
 
@@ -41,18 +40,6 @@ void outcome_fail(struct check_outcome *outcome, const char *format, ...)
     g_free(outcome->failure);
     outcome->failure = g_string_free(text, FALSE);
     outcome->failed = MAX(outcome->failed, 1);
-}
-
-void outcome_violated(struct check_outcome *outcome, const char *name)
-{
-    size_t length = outcome->failure == NULL ? 0 : strlen(outcome->failure);
-    if (length != outcome->violations.to) {
-        outcome->violations.count = 0;
-        outcome->violations.from = length + strlen(COMMA);
-    }
-    outcome_fail(outcome, "violated %s", name);
-    outcome->violations.count++;
-    outcome->violations.to = strlen(outcome->failure);
 }
 
 /* Takes the string.  Keeping the first reasons in sorted order makes merged shards say what the whole sweep says. */
@@ -207,14 +194,6 @@ char *outcome_headline(const struct check_outcome *outcome, const char *passed, 
     }
     g_autofree char *gaps = outcome_gaps_text(outcome);
     return g_strconcat("NOT CHECKED: nothing failed, but ", gaps, NULL);
-}
-
-char *outcome_brief_headline(const struct check_outcome *outcome, const char *failed)
-{
-    g_autofree char *why = outcome_why(outcome);
-    ensure(outcome->violations.count > 0 && outcome->violations.to <= strlen(why));
-    return g_strdup_printf("%s: %.*s%s%s", failed, (int)outcome->violations.from, why,
-                           COUNTED(outcome->violations.count, "violation"), why + outcome->violations.to);
 }
 
 /* ---- JSON ---- */

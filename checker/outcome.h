@@ -40,10 +40,6 @@ struct check_outcome {
     uint64_t asked, checked, failed;
     char *failure; /* says what failed, or is NULL */
     struct gaps gaps[GAP_KIND_COUNT];
-    struct {
-        unsigned count;
-        size_t from, to;
-    } violations; /* are the last ones that `failure` lists in a row; JSON lacks them */
 };
 
 enum outcome_result {
@@ -58,9 +54,6 @@ void outcome_clear(struct check_outcome *outcome);
 
 /* Adds words to `failure`, and makes `failed` at least 1. */
 void outcome_fail(struct check_outcome *outcome, const char *format, ...) G_GNUC_PRINTF(2, 3);
-
-/* Adds that this guarantee or rule was violated. */
-void outcome_violated(struct check_outcome *outcome, const char *name);
 
 /* The reason is a clause that can follow "nothing failed, but". */
 void outcome_gap(struct check_outcome *outcome, enum gap_kind kind, enum exit_status status, const char *format, ...)
@@ -89,9 +82,6 @@ char *outcome_gaps_text(const struct check_outcome *outcome); /* a reason for ea
 
 /* Returns `passed`, or "NOT CHECKED: nothing failed, but GAPS", or `failed` with ": WHY" if the status is not 0. */
 char *outcome_headline(const struct check_outcome *outcome, const char *passed, const char *failed);
-
-/* The same for a failure, with the number of its `violations` instead of their list. */
-char *outcome_brief_headline(const struct check_outcome *outcome, const char *failed);
 
 /* Writes the member "outcome" (docs/reference/json.md). */
 void outcome_json(GString *out, const struct check_outcome *outcome);

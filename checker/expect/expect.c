@@ -167,7 +167,7 @@ static void judge_verdicts(const struct scenario *scenario, const struct record 
         if (unwanted == VERDICT_VIOLATED && expectation_is_named(name)) {
             outcome_fail(outcome, "missed %s", name);
         } else if (unwanted == VERDICT_VIOLATED) {
-            outcome_violated(outcome, name);
+            outcome_fail(outcome, "violated %s", name);
         } else if (unwanted == VERDICT_UNKNOWN && !may_be_unknown) {
             g_ptr_array_add(unknown, g_strdup(name));
         }

@@ -125,7 +125,7 @@ void regression_fail(const struct regression *regression, const struct record *r
     for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
         if (row->verdict == VERDICT_VIOLATED) {
             g_autofree char *name = record_copy(record, row->guarantee);
-            outcome_violated(outcome, name);
+            outcome_fail(outcome, "violated %s", name);
         }
     }
     g_autoptr(GString) why = g_string_new(NULL);

@@ -9,7 +9,6 @@
 #include "plots/slide/slide.h"
 #include "plots/story/data_text.h"
 #include "plots/story/diagnosis_text.h"
-#include "plots/story/program_text.h"
 #include "plots/story/release_text.h"
 #include "plots/story/remedy.h"
 #include "sim/fields/fields_text.h"
@@ -24,13 +23,6 @@
 #define BESIDE_WAIT_MAX 2U
 
 /* ---- the harm and its cause ---- */
-
-static void add_explanation(GString *out, const struct screen *screen, const struct verdict_row *row)
-{
-    g_autofree char *name = record_copy(screen->record, row->guarantee);
-    g_autofree char *explanation = record_copy(screen->record, row->explanation);
-    g_string_append_printf(out, "\n%s is violated:\n%s\n", name, explanation);
-}
 
 /* Whether the sentence or the picture has what this line says. */
 static bool is_told(const struct finding *finding, const struct finding_line *line)
@@ -90,7 +82,7 @@ static void add_causes(GString *out, const struct screen *screen)
     } else {
         cause_text(out, diagnosis->bugs);
     }
-    diagnosis_add_causes(out, diagnosis, screen->has_picture);
+    diagnosis_add_causes(out, diagnosis, true);
 }
 
 /* The sentences above have the whole text of the harm, of the wrong step and of long waits. */
@@ -154,11 +146,16 @@ static void add_exit(GString *out, const struct finding *finding, const char *se
     }
 }
 
+static bool is_in_verdict(const struct screen *screen, const struct finding *finding)
+{
+    g_autofree char *words = g_strconcat("violated ", finding_subject(finding), NULL);
+    return screen->verdict != NULL && strstr(screen->verdict, words) != NULL;
+}
+
 static void add_others(GString *out, const struct screen *screen, const struct verdict_row *first)
 {
     const struct record *record = screen->record;
     g_autoptr(GHashTable) told_bugs = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    g_autoptr(GString) lines = g_string_new(NULL);
     g_autoptr(GString) names = g_string_new(NULL);
     guint count = 0, beside_wait = 0;
     /* A missed bound or a broken rule does not explain a violated guarantee. */
@@ -174,18 +171,17 @@ static void add_others(GString *out, const struct screen *screen, const struct v
         if (finding == harm || stands_alone(finding, told_bugs) ||
             (is_of_wait(finding_of(record, first)) && !is_of_wait(finding) && beside_wait++ < BESIDE_WAIT_MAX)) {
             g_autofree char *sentence = summary_sentence(record, finding);
-            g_string_append_printf(lines, "%s is violated: %s\n", screen_subject(finding), sentence);
-            add_exit(lines, finding, sentence);
-        } else {
+            g_string_append_printf(out, "%s is violated: %s\n", screen_subject(finding), sentence);
+            add_exit(out, finding, sentence);
+        } else if (!is_in_verdict(screen, finding)) {
             g_string_append_printf(names, "%s%s", count++ == 0 ? "" : ", ", finding_subject(finding));
         }
     }
     if (count > 1) {
-        g_string_append_printf(lines, "Also violated: %s (%u in all).\n", names->str, count);
+        g_string_append_printf(out, "Also violated: %s (%u in all).\n", names->str, count);
     } else if (count == 1) {
-        g_string_append_printf(lines, "Also violated: %s.\n", names->str);
+        g_string_append_printf(out, "Also violated: %s.\n", names->str);
     }
-    g_string_append_printf(out, "%s%s", lines->len > 0 ? "\n" : "", lines->str);
 }
 
 void screen_add(GString *out, const struct screen *screen)
@@ -198,8 +194,7 @@ void screen_add(GString *out, const struct screen *screen)
         return;
     }
     g_autoptr(GString) end = g_string_new(NULL);
-    add_others(end, screen, violation);
-    g_string_append(end, end->len == 0 ? "\n" : "");
+    add_causes(end, screen);
     bool is_tested = screen->diagnosis != NULL && diagnosis_violation(record, screen->diagnosis) == violation;
     finding = is_tested ? screen->diagnosis->finding : finding;
     if (!screen->is_diagnosed) {
@@ -208,24 +203,40 @@ void screen_add(GString *out, const struct screen *screen)
     if (screen->advice != NULL) {
         g_string_append_printf(end, "Advice: %s\n", screen->advice);
     }
+    add_others(end, screen, violation);
     if (screen->next != NULL) {
         g_autofree char *words = screen->purpose == NULL ? g_strdup(":") : g_strdup_printf(", %s:\n ", screen->purpose);
         g_string_append_printf(end, "Next%s %s\n", words, screen->next);
     }
-    g_string_truncate(end, end->len == 1 ? 0 : end->len);
-    if (screen->has_picture && data_text_tells(finding)) {
-        add_harm(out, finding);
-        add_causes(out, screen);
+    g_string_prepend(end, end->len == 0 || end->str[0] == '\n' ? "" : "\n");
+    add_harm(out, finding);
+    if (data_text_tells(finding)) {
         data_text_add(out, finding, true);
-    } else if (screen->has_picture) {
-        add_harm(out, finding);
-        add_causes(out, screen);
+    } else {
         int taken = screen->other_lines + terminal_lines(out->str) + terminal_lines(end->str);
         add_picture(out, screen, finding, SCREEN_LINES - taken);
-    } else {
-        add_explanation(out, screen, violation);
-        add_causes(out, screen);
-        program_text_add(out, record, violation);
     }
     g_string_append(out, end->str);
+}
+
+/* ---- the details ---- */
+
+static const char *next_line(const char *line)
+{
+    line += strcspn(line, "\n");
+    return *line == '\0' ? line : line + 1;
+}
+
+void screen_add_untold(GString *out, const char *details)
+{
+    g_autofree char *told = g_strconcat("\n", out->str, NULL);
+    for (const char *line = details, *end; *line != '\0'; line = end) {
+        for (end = next_line(line); *line != '\n' && strspn(end, " ") > strspn(line, " ");) {
+            end = next_line(end);
+        }
+        g_autofree char *item = g_strdup_printf("\n%.*s", (int)(end - line), line);
+        if (*line == '\n' ? !g_str_has_suffix(out->str, item) : strstr(told, item) == NULL) {
+            g_string_append(out, item + 1);
+        }
+    }
 }

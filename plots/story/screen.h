@@ -1,4 +1,8 @@
-/* screen.h -- One failure, told once: the harm, its cause, the picture, other violations, the remedy and the next command. */
+/* screen.h -- One failure, told once: the harm, its picture, its cause, the remedy, other violations, the next command.
+ *
+ * A command builds one screen, which a terminal and a pipe both get.  A pipe and --verbose also get the details that
+ * scripts read.  Those stand before the closing lines, and never change the screen.
+ */
 #ifndef PLOTS_STORY_SCREEN_H
 #define PLOTS_STORY_SCREEN_H
 
@@ -12,12 +16,12 @@ struct screen {
     const struct verdict_row *violation; /* NULL: diagnosis_violation() */
     const struct diagnosis *diagnosis;
     const char *next; /* a command */
-    bool has_picture; /* for a terminal: a picture stands for the evidence.  Otherwise the explanation is whole. */
-    int other_lines;  /* what the command prints besides `out`; the picture loses rows until all fits */
+    int other_lines;  /* what the screen has besides `out`; the picture loses rows until all fits */
 
     const char *remark;  /* what only the caller knows of the cause, without a last line break */
     const char *advice;  /* what the caller suggests besides the diagnosis */
     const char *purpose; /* of the next command: "to see it again" */
+    const char *verdict; /* the closing line; the violations that it names need no list of their own */
     bool is_diagnosed;   /* the remark has the sentences of a diagnosis that another process has made */
 };
 
@@ -26,6 +30,12 @@ struct screen {
 
 /* Begins with an empty line.  Adds nothing if nothing is violated. */
 void screen_add(GString *out, const struct screen *screen);
+
+/* Adds the lines of `details` that `out` lacks.  A line goes with the lines below it that are indented further. */
+void screen_add_untold(GString *out, const char *details);
+
+/* It follows the count of guarantees, and is true wherever the screen goes. */
+#define SCREEN_TABLE_HINT "-v or a pipe adds the table"
 
 struct finding;
 

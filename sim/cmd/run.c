@@ -81,17 +81,15 @@ static struct diagnosis *diagnose(const struct regression_order *run, const stru
                                   const char *repeat, struct report_of_run *report)
 {
     bool is_text = run->options->format == FORMAT_TEXT;
-    const struct diagnosis_order order = {
-        run->scenario,
-        run->options,
-        diagnosis_harm(run->record),
-        repeat == NULL ? EFFORT_NONE : output->effort,
-        repeat,
-        .is_expected = output->report == NULL && output->effort_text == NULL &&
-                       outcome_status(report->outcome) == STATUS_AS_EXPECTED,
-        .compares_releases = repeat != NULL,
-        .wants_picture =
-            repeat != NULL && (output->report != NULL || (is_text && command_is_brief(output->is_verbose)))};
+    const struct diagnosis_order order = {run->scenario,
+                                          run->options,
+                                          diagnosis_harm(run->record),
+                                          repeat == NULL ? EFFORT_NONE : output->effort,
+                                          repeat,
+                                          .is_expected = output->report == NULL && output->effort_text == NULL &&
+                                                         outcome_status(report->outcome) == STATUS_AS_EXPECTED,
+                                          .compares_releases = repeat != NULL,
+                                          .wants_picture = repeat != NULL && (output->report != NULL || is_text)};
     if (is_text && diagnosis_will_rerun(&order)) {
         g_autoptr(GString) lines = g_string_new(NULL);
         report->announced = order.harm;

@@ -116,7 +116,8 @@ int terminal_columns(void)
 
 int terminal_lines(const char *results)
 {
-    g_autofree char *folded = terminal_fold_results(results, terminal_columns());
+    g_autofree char *valid = g_utf8_make_valid(results, -1); /* they have not been made printable yet */
+    g_autofree char *folded = terminal_fold_results(valid, terminal_columns());
     int count = 0;
     for (const char *end = folded; (end = strchr(end, '\n')) != NULL; end++) {
         count++;

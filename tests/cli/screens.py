@@ -48,7 +48,7 @@ def test_pass():
     in_order(text, "sessions-lost = 0 met", "had nothing to check", "as expected")
     check("longest outage" not in text, text)
     in_order(screen("run deposed-leader", 0, 15), "longest outage", "syncLimit")
-    in_order(screen("run questions/change-while-disconnected", 0, 15), "--verbose shows each step")
+    in_order(screen("run questions/change-while-disconnected", 0, 15), "-v or a pipe adds each step")
 
 
 def test_whole_screens():
@@ -91,7 +91,7 @@ def search_with_early_sync():
 
 def test_nothing_is_lost_without_a_fault():
     text = search_with_early_sync()
-    in_order(text, "The path has no fault", "COMMIT", "(not delivered)")
+    in_order(text, "COMMIT", "(not delivered)", "The path has no fault")
     check("(lost)" not in text and "|x" not in text, text)
 
 

@@ -49,23 +49,24 @@ def says(text, sentences):
 
 
 def same_diagnosis(terminal, line):
-    """Returns it.  In a pipe it only adds lines, and not at the end."""
+    """Returns it.  In a pipe it marks the picture, and otherwise only adds lines, but not at the end."""
     words = line.split()
     diagnosis = last_json(*words, "--diagnosis=quick")["diagnosis"]
     pipe, plain = (re.sub(r".* per second\n", "", call(1, *words, "--diagnosis", effort))
                    for effort in ("quick", "none"))
     for text in terminal, pipe:
         says(text, diagnosis["sentence"])
+    plain = re.sub(r"(?m)^   seconds  .*\n(.+\n)+\n", "", plain)
     lines = iter(pipe.splitlines())
     check(all(line in lines for line in plain.splitlines()) and pipe.splitlines()[-2:] == plain.splitlines()[-2:], pipe)
-    check(pipe.count(pipe.partition("\n")[0]) == 1 and "Diagnosis" not in plain, pipe + plain)
+    check(pipe.count(pipe.partition("\n")[0]) == 1 and not re.search("Diagnosis|Cause:", plain), pipe + plain)
     has(call(2, *words, "--diagnosis=much"), "much")
     return diagnosis
 
 
 def test_sweep():
     (FOLDER / "loss.scn").write_text(LOSS)
-    text = failure("zksim sweep loss.scn --seeds 1..3 -j1", "is violated", "forceSync", "seconds", "3 not as expected")
+    text = failure("zksim sweep loss.scn --seeds 1..3 -j1", "is violated", "seconds", "forceSync", "3 not as expected")
     check(text.count("FAILED") == 1 and text.startswith("FAILED loss.scn seed 1: violated"), text)
     of_run = last_json(*re.search(r"Next:\s+zksim (.*)", text)[1].split(), "--diagnosis=quick")["diagnosis"]
     check(same_diagnosis(text, "sweep loss.scn --seeds 1..3 -j2") == of_run, of_run)
@@ -87,8 +88,8 @@ def test_merge_leaves_out_only_the_diagnosis():
 
 
 def test_explore():
-    failure("zksim explore explore/session-read-ahead -j1", "read-your-writes is violated", "read-ahead-of-own-write",
-            "seconds", "NOT CHECKED, ", status=0, again=0)
+    failure("zksim explore explore/session-read-ahead -j1", "read-your-writes is violated", "seconds",
+            "read-ahead-of-own-write", "NOT CHECKED, ", status=0, again=0)
     check((FOLDER / "found.html").exists(), "the next command wrote no page")
     has(screen(0, "zksim explore explore/counter -j1", 16), "NOT CHECKED: linearizable-writes", "NOT CHECKED, ")
 
@@ -125,7 +126,7 @@ def test_try():
 def test_guard():
     (FOLDER / "loss.scn").write_text(LOSS)
     (FOLDER / "new-zksim").symlink_to(ZKSIM)
-    text = failure('"$(pwd -P)/new-zksim" guard loss.scn -j1', "BROKE", "is violated", "forceSync", "seconds",
+    text = failure('"$(pwd -P)/new-zksim" guard loss.scn -j1', "BROKE", "is violated", "seconds", "forceSync",
                    "Next: ./new-zksim run", "Not compared", "guard FAILED", again=0)
     check("undo" not in text and "Reruns for" not in text and text.count("Advice:") <= 1, text)
     has(screen(1, "zksim guard explore/session-pipelined --flaw read-ahead-of-own-write -j1 --time 10min", 40),
@@ -135,7 +136,8 @@ def test_guard():
 def test_other_failures_stay_beside_the_told_one():
     (FOLDER / "loss.scn").write_text(LOSS)
     (FOLDER / "watch.scn").write_text("clients 2\nworkload watch rate=100/s\nrun for 2s\n")
-    has(screen(1, "zksim sweep loss.scn watch.scn --flaw notify-after-reply --seeds 2", 45), "1 other failure:")
+    has(screen(1, "zksim sweep loss.scn watch.scn --flaw notify-after-reply --seeds 2", 45), "2 different failures:",
+        "zksim run watch.scn")
     # Each part gets one job however small the budget is, and the comparison would spend all that it gets.
     has(screen(1, f"zksim guard watch.scn --base {shlex.quote(ZKSIM)} --flaw notify-after-reply --time 1ms", 40),
         "BROKE", "FAILED: The new side fails")

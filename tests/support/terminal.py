@@ -5,10 +5,10 @@ import subprocess
 import termios
 
 
-def run_on_terminal(command, folder, **variables):
+def run_on_terminal(command, folder, columns=100, **variables):
     """Returns its status, and what it has shown on both streams."""
     ours, theirs = pty.openpty()
-    termios.tcsetwinsize(theirs, (40, 100))
+    termios.tcsetwinsize(theirs, (40, columns))
     environment = {**os.environ, "TERM": "xterm", "NO_COLOR": "", **variables}
     shown = b""
     with subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=theirs, stderr=theirs,

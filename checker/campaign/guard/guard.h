@@ -160,7 +160,7 @@ struct guard {
     int64_t started_us, budget_us;
     bool counts_cpu; /* The budget is CPU time for each of the jobs, instead of real time. */
     bool is_strict, is_verbose;
-    bool is_brief; /* The answer has to fit the screen of a terminal. */
+    bool is_brief; /* The answer is its screen, without the details. */
     uint64_t seed;
     uint64_t shard, shards; /* are 0 without --shard; `seed` is the first one of this shard */
     unsigned jobs;

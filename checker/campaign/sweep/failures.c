@@ -181,35 +181,19 @@ static void add_known(const GPtrArray *failures, enum group group, const char *h
     }
 }
 
-static void add_groups(const GPtrArray *failures, bool are_others, GString *out)
+void failures_text(const GPtrArray *failures, GString *out)
 {
     g_autoptr(GString) lines = g_string_new(NULL);
     guint count = add_failures(failures, GROUP_NEW, KNOWN_BUG_COUNT, lines);
-    if (count > 0 && are_others) {
-        g_string_append_printf(out, "\n%s:\n%s", COUNTED(count, "other failure"), lines->str);
-    } else if (count > 0) {
+    if (count > 0) {
         g_string_append_printf(
             out, "\n%s:\n%s",
             count < failures->len ? COUNTED(count, "new failure") : COUNTED(count, "different failure"), lines->str);
     } else if (failures->len > 0) {
-        g_string_append(out, are_others ? "\nNo other failure is new.\n" : "\nNo failure is new.\n");
+        g_string_append(out, "\nNo failure is new.\n");
     }
     add_known(failures, GROUP_HARM, "\nThese harmed a client:\n", out);
     add_known(failures, GROUP_RISK, "\nThese could harm a client:\n", out);
-}
-
-void failures_text(const GPtrArray *failures, GString *out)
-{
-    add_groups(failures, false, out);
-}
-
-void failures_text_after_first(const GPtrArray *failures, GString *out)
-{
-    g_autoptr(GPtrArray) others = g_ptr_array_new();
-    for (guint i = 1; i < failures->len; i++) {
-        g_ptr_array_add(others, failures->pdata[i]);
-    }
-    add_groups(others, true, out);
 }
 
 void failures_json(const GPtrArray *failures, GString *out)

@@ -36,7 +36,6 @@ void failures_add(GPtrArray *failures, const struct failure *one);
 void failures_explain(GPtrArray *failures, const struct run_options *options);
 
 void failures_text(const GPtrArray *failures, GString *out);
-void failures_text_after_first(const GPtrArray *failures, GString *out);
 void failures_json(const GPtrArray *failures, GString *out);
 
 #endif

@@ -151,12 +151,11 @@ void sweep_summary_table(const struct sweep_summary *summary, bool is_brief, GSt
             }
             continue;
         }
-        if (is_brief && summary->violated[i] + summary->unknown[i] == 0) {
-            holding++;
-            continue;
-        }
-        if (is_brief && summary->failures > 0 && summary->unknown[i] == 0) { /* the failures are told above */
-            broken += i != GUARANTEE_RULES;                                  /* a missed bound is no broken guarantee */
+        bool holds = summary->violated[i] + summary->unknown[i] == 0;
+        bool is_told = !holds && summary->failures > 0 && summary->unknown[i] == 0; /* among the failures above */
+        holding += holds;
+        broken += is_told && i != GUARANTEE_RULES; /* a missed bound is no broken guarantee */
+        if (is_brief && (holds || is_told)) {
             continue;
         }
         overlaps |= summary->empty[i] > 0;
@@ -177,7 +176,7 @@ void sweep_summary_table(const struct sweep_summary *summary, bool is_brief, GSt
                                COUNTED_AS(broken, "guarantee is", "guarantees are"));
     }
     if (holding + broken > 0) {
-        g_string_append_printf(out, "%s; --verbose gives the table\n",
+        g_string_append_printf(out, "%s; -v or a pipe adds the table\n",
                                COUNTED_AS(holding, "guarantee holds", "guarantees hold"));
     }
     if (idle > 0) {

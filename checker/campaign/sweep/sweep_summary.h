@@ -58,7 +58,7 @@ void sweep_summary_add_unfinished(struct sweep_summary *summary, const char *sce
 /* Whether no run had ZooKeeper, so that texts leave out what only ZooKeeper has. */
 bool sweep_summary_is_of_own_protocols(const struct sweep_summary *summary);
 
-/* For each guarantee and rule how many runs kept it. */
+/* For each guarantee and rule how many runs kept it.  If brief, it only lacks rows. */
 void sweep_summary_table(const struct sweep_summary *summary, bool is_brief, GString *out);
 
 /* How many runs, and how many of them failed; the warnings of rules; what was never seen; why runs are missing. */

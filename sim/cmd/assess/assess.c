@@ -13,6 +13,7 @@
 #include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/cli/seeds.h"
 #include "sim/cmd/failures/failure_screen.h"
+#include "sim/cmd/failures/follow_up.h"
 #include "sim/cmd/sweep/ci.h"
 #include "sim/host/pool.h"
 #include "sim/host/terminal.h"
@@ -100,11 +101,11 @@ static char *screen_text(const struct assessment *assessment, const struct worst
     bool has_story = worst->result != NULL && run->diagnosis != NULL;
     if (has_story) {
         g_autofree char *whole = assessment_brief(assessment, SCREEN_LINES, true);
-        const struct screen screen = {.advice = run->diagnosis->remedy == NULL ? worst->remedy : NULL,
-                                      .next = run->command,
-                                      .other_lines = terminal_lines(whole)};
+        const struct screen screen = {run->record, .diagnosis = run->diagnosis,
+                                      .advice = run->diagnosis->remedy == NULL ? worst->remedy : NULL,
+                                      .next = run->command, .other_lines = terminal_lines(whole)};
         g_string_printf(end, "\nSeed %" G_GUINT64_FORMAT " of '%s':", worst->seed, worst->result->row->label);
-        failure_screen_of_run(end, end->len, screen, run);
+        failure_screen_add(end, screen);
     }
     if (!has_story && worst->remedy != NULL) {
         g_string_append_printf(end, "Advice: %s\n", worst->remedy);

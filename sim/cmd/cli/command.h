@@ -51,7 +51,7 @@ void command_print_as(enum format format, const char *text);
 /* The same for text that is printable already. */
 void command_print_to(FILE *file, enum format format, const char *text);
 
-/* Whether the guarantees that hold take one line: on a terminal, without --verbose. */
+/* Whether the screen comes without the details (plots/story/screen.h): on a terminal, without --verbose. */
 bool command_is_brief(bool is_verbose);
 
 /* Prints "zksim: MESSAGE" and returns the status that the error stands for; frees the error. */

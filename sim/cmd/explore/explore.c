@@ -504,6 +504,7 @@ static int explore_arguments(int argc, char **argv, const char *format, const st
             "you set. For real code, which means programs and Apache's server, it replays one run with faults at each "
             "of its points.",
             ENTRIES(entries), &status)) {
+        order.output.guarantees = order.check;
         status = argc == 2 ? explore_file(argv[1], &order) : command_usage("explore", "expected one SCENARIO");
     }
     shards_clear(&order.output.shards);

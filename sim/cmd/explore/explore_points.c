@@ -8,9 +8,11 @@
 #include "checker/runs/repeat.h"
 #include "plots/page/story_file.h"
 #include "plots/story/diagnosis_json.h"
-#include "plots/story/diagnosis_section.h"
 #include "sim/cmd/failures/failure_screen.h"
+#include "sim/cmd/failures/follow_up.h"
+#include "sim/cmd/render/answers.h"
 #include "sim/host/interrupt.h"
+#include "sim/host/terminal.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/run/apache_servers.h"
 #include "sim/scenario/protocol_path.h"
@@ -107,20 +109,25 @@ static void print_coverage(const struct exploration *found, GString *out)
     print_recovery(found, out);
 }
 
-/* A screen tells the first `told` failures. */
-static void print_text(const struct points_order *order, const struct exploration *found, const char *repeat,
-                       guint told, GString *out)
+static void print_heading(const struct points_order *order, const struct exploration *found, GString *out)
 {
     g_string_append_printf(out, "%s, seed %" PRIu64 "%s%s: %s, after %s\n", found->search.job.scenarios[0], order->seed,
                            order->shard == NULL ? "" : ", shard ", order->shard == NULL ? "" : order->shard,
                            ends[end_of(found)].text, COUNTED(found->summary.runs, "run"));
+    if (found->failures->len > 0 && end_of(found) != CAMPAIGN_STOPPED) {
+        g_string_append_printf(out, "It has found %s.\n", COUNTED(found->failures->len, "failure"));
+    }
+}
+
+/* The story has told the first `told` failures, so only the details list those. */
+static void print_search(const struct exploration *found, const char *repeat, guint told, bool is_brief, GString *out)
+{
     if (found->summary.runs > 0) {
         print_coverage(found, out);
-        sweep_summary_table(&found->summary,
-                            order->output->ci == CI_NONE && command_is_brief(order->output->is_verbose), out);
+        sweep_summary_table(&found->summary, is_brief, out);
     }
     point_search_print_unfinished(&found->search, out);
-    for (guint i = told; i < found->failures->len; i++) {
+    for (guint i = is_brief ? told : 0; i < found->failures->len; i++) {
         const struct path_failure *failure = &g_array_index(found->failures, struct path_failure, i);
         g_autofree char *lines = changes_of(found, failure);
         g_autofree char *signature = printable_line(signature_text(&failure->signature));
@@ -128,46 +135,31 @@ static void print_text(const struct points_order *order, const struct exploratio
                                *failure->headline == '\0' ? "" : "\n", failure->headline,
                                *lines == '\0' ? "The scenario shows this without any added fault.\n" : lines);
     }
-    if (repeat != NULL && told == 0) {
+    if (repeat != NULL && (told == 0 || !is_brief)) {
         g_string_append_printf(out, "\nTo repeat the first: %s\n", repeat);
-    } else if (found->failures->len > told) {
+    }
+    if (found->failures->len > (repeat != NULL ? 1 : is_brief ? told : 0)) {
         g_string_append(out,
                         "\nAdd such lines to the scenario to repeat that run.  --output FILE does so for the first.\n");
     }
-}
-
-static void print_end(const struct exploration *found, GString *out)
-{
     g_autofree char *headline = outcome_headline(&found->outcome, "as expected", "NOT AS EXPECTED");
     g_autofree char *shown = printable_line(headline);
     g_string_append_printf(out, "\n%s\ndigest %016" PRIx64 "\n", shown, found->summary.digest);
 }
 
-static void print_screen(const struct points_order *order, const struct exploration *found, const char *repeat,
-                         const struct follow_up *first, GString *out)
+static void print_story(const struct exploration *found, const char *repeat, const struct follow_up *first,
+                        GString *out)
 {
     g_autofree char *lines = g_strchomp(changes_of(found, &g_array_index(found->failures, struct path_failure, 0)));
     g_autofree char *remark =
         *lines == '\0' ? g_strdup("The scenario shows this without any added fault.")
                        : g_strconcat("The search brought it about by adding this to the scenario:\n", lines, NULL);
-    print_text(order, found, repeat, 1, out);
-    print_end(found, out);
-    gsize at = strcspn(out->str, "\n") + 1;
-    failure_screen_of_run(g_string_insert_c(out, (gssize)at, '\n'), at,
-                          (struct screen){.remark = remark, .next = first->command}, first);
-}
-
-/* What can be said before the diagnosis.  A screen goes on below its heading, which may not tell of a failure. */
-static void print_verdict(const struct points_order *order, const struct exploration *found, const char *repeat,
-                          bool is_brief, GString *out)
-{
-    print_text(order, found, repeat, 0, out);
-    if (is_brief) {
-        g_string_truncate(out, strcspn(out->str, "\n") + 1);
-    }
-    if (is_brief && end_of(found) != CAMPAIGN_STOPPED) {
-        g_string_append_printf(out, "It has found %s.\n", COUNTED(found->failures->len, "failure"));
-    }
+    g_autoptr(GString) rest = g_string_new("\n");
+    print_search(found, repeat, 1, true, rest);
+    answers_expectations(out, NULL, first->record, false);
+    failure_screen_add(out, (struct screen){first->record, NULL, first->diagnosis, first->command,
+                                            terminal_lines(rest->str), .remark = remark});
+    g_string_append_c(out, '\n');
 }
 
 /* ---- JSON ---- */
@@ -274,7 +266,7 @@ static char *keep_first(const struct points_order *order, struct exploration *fo
     return path == NULL ? NULL : repeat_of_run(path, order->seed, order->options);
 }
 
-static void follow_first(const struct points_order *order, struct exploration *found, const char *repeat, bool is_brief,
+static void follow_first(const struct points_order *order, struct exploration *found, const char *repeat,
                          struct follow_up *first)
 {
     GError *error = NULL;
@@ -284,7 +276,9 @@ static void follow_first(const struct points_order *order, struct exploration *f
     first->order = (struct shrink_order){order->scenario->name, order->seed, order->options, .jobs = order->jobs};
     bool ok = report == NULL || follow_up_run(first, &error);
     if (ok && found->summary.died == 0) { /* such a run would kill this process too */
-        follow_up_diagnose(first, is_brief, &found->outcome);
+        bool is_text =
+            order->options->format != FORMAT_JSON; /* without a diagnosis, real code is too slow for a story */
+        follow_up_diagnose(first, is_text && order->effort != EFFORT_NONE, &found->outcome);
     }
     if (!ok || !story_write_tested(report, first->record, repeat, first->diagnosis, &error)) {
         command_lose_output(&found->outcome, error);
@@ -296,7 +290,6 @@ static void follow_first(const struct points_order *order, struct exploration *f
 static void print_answer(const struct points_order *order, struct exploration *found)
 {
     const struct ci_format form = {order->options->format, order->output->ci, false};
-    bool is_brief = ci_is_brief(&form, order->output->is_verbose);
     g_autoptr(GString) early = g_string_new(NULL);
     g_autofree char *text = NULL, *repeat = NULL, *next = NULL;
     struct follow_up first = {0};
@@ -304,20 +297,20 @@ static void print_answer(const struct points_order *order, struct exploration *f
         text = point_search_text(&found->search, g_array_index(found->failures, struct path_failure, 0).path);
         repeat = keep_first(order, found, text);
         next = repeat != NULL ? g_strdup(repeat) : explore_command_to_keep(order->output, "found.scn");
-        print_verdict(order, found, repeat, is_brief, early);
+        print_heading(order, found, early);
         ci_print_early(&form, early);
         first = (struct follow_up){.text = text, .command = next};
-        follow_first(order, found, repeat, is_brief, &first);
+        follow_first(order, found, repeat, &first);
     }
     g_autoptr(GString) out = g_string_new(NULL);
     if (form.format == FORMAT_JSON) {
         print_json(order, found, repeat, first.diagnosis, out);
-    } else if (is_brief && first.diagnosis != NULL) {
-        print_screen(order, found, repeat, &first, out);
     } else {
-        g_autofree char *section = diagnosis_section(first.diagnosis, "the first failure");
-        print_text(order, found, repeat, 0, out);
-        print_end(found, g_string_append(out, section));
+        print_heading(order, found, out);
+        if (first.diagnosis != NULL) {
+            print_story(found, repeat, &first, out);
+        }
+        print_search(found, repeat, first.diagnosis != NULL, ci_is_brief(&form, order->output->is_verbose), out);
     }
     ci_print_outcome(&form, found->search.job.scenarios[0], "explore", &found->outcome,
                      ci_after_early(out->str, early));

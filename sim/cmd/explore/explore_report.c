@@ -19,7 +19,9 @@
 #include "sim/cmd/explore/explore_rounds.h"
 #include "sim/cmd/explore/explore_rules.h"
 #include "sim/cmd/failures/failure_screen.h"
+#include "sim/cmd/render/answers.h"
 #include "sim/cmd/render/results.h"
+#include "sim/host/terminal.h"
 #include "sim/record/record_names.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/schedules/replay.h"
@@ -27,8 +29,10 @@
 #include "sim/words/output_file.h"
 #include "sim/words/shell_word.h"
 
-#define NAMES_MOST 5   /* of unwatched guarantees, on a terminal */
+#define NAMES_MOST 5   /* of unwatched guarantees, on the screen */
 #define HOLDING_MOST 3 /* of those that hold */
+#define ONLY_A_RUN "because only a run checks the part that applies here"
+#define ONLY_ERRORS "except for protocol errors of learners"
 #define RECOVERY (UINT64_C(1) << GUARANTEE_AVAILABLE_AFTER_HEAL)
 
 struct found {
@@ -40,12 +44,12 @@ struct found {
     struct search_counts counts;
     uint64_t checked;                        /* bit per enum guarantee_id: the search had something to check */
     struct counterexamples *counterexamples; /* NULL: there is none */
-    bool has_omissions, is_brief, is_verbose;
+    bool has_omissions;
     struct check_outcome outcome;
     const char *further;            /* the command that searches more, or NULL */
     const char *schedule;           /* file written, or NULL */
-    struct record *replay;          /* of the counterexample, if a page or a terminal shows it */
-    const struct verdict_row *told; /* the violation in it that a terminal shows, or NULL */
+    struct record *replay;          /* of the counterexample, if a page or the screen shows it */
+    const struct verdict_row *told; /* the violation in it that the screen shows, or NULL */
 };
 
 /* ---- verdicts ---------------------------------------------------------------------------------------------------- */
@@ -187,10 +191,6 @@ static const char *text_of(const struct record *record, struct pool_text text)
 static void print_size(GString *out, const struct found *found)
 {
     const struct search *search = found->explorer->search;
-    struct states_size size = search_size(search);
-    struct sites_counts sites;
-    sites_counts(space_sites(found->explorer->space), &sites);
-    double cpu = MAX(found->rounds == NULL ? found->explorer->cpu_seconds : found->rounds->result_cpu_seconds, 0.001);
     g_string_append_printf(out, "  states   %u distinct, %s, %s; depth %u\n", search_states(search),
                            COUNTED(found->counts.transitions, "transition"),
                            COUNTED(found->counts.steps, "single step"), search_depth(search));
@@ -199,9 +199,15 @@ static void print_size(GString *out, const struct found *found)
                                found->counts.ends_not_serving, COUNTED(found->counts.ends, "final state"),
                                (found->explorer->judged & RECOVERY) != 0 ? "" : "; --recovery checks whether it can");
     }
-    if (found->is_brief) {
-        return;
-    }
+}
+
+static void print_cost(GString *out, const struct found *found)
+{
+    const struct search *search = found->explorer->search;
+    struct states_size size = search_size(search);
+    struct sites_counts sites;
+    sites_counts(space_sites(found->explorer->space), &sites);
+    double cpu = MAX(found->rounds == NULL ? found->explorer->cpu_seconds : found->rounds->result_cpu_seconds, 0.001);
     g_string_append_printf(
         out, "  memory   %" G_GUINT64_FORMAT " MiB; %.1f bytes per state; %s; %s run, the others remembered\n",
         search_memory(search) >> 20, (double)size.resident_octets / (double)size.states,
@@ -236,22 +242,16 @@ static uint64_t guarantees_about(const struct explorer *explorer)
     return guarantees;
 }
 
-static void print_unwatched(GString *out, const struct found *found, const char *why, uint64_t guarantees,
-                            bool only_counts)
+static void print_names(GString *out, const char *heading, uint64_t guarantees, const char *end)
 {
     if (guarantees == 0) {
         return;
     }
-    g_string_append_printf(out, "  %s, %s:", found->is_brief ? "NOT CHECKED" : "NOT WATCHED", why);
-    if (only_counts) {
-        g_string_append_printf(out, " %s\n", COUNTED(__builtin_popcountll(guarantees), "guarantee"));
-        return;
-    }
+    g_string_append_printf(out, "  %s:", heading);
     for (; guarantees != 0; guarantees &= guarantees - 1) {
-        enum guarantee_id id = (enum guarantee_id)__builtin_ctzll(guarantees);
-        g_string_append_printf(out, " %s", guarantee_info(id)->name);
+        g_string_append_printf(out, " %s", guarantee_info((enum guarantee_id)__builtin_ctzll(guarantees))->name);
     }
-    g_string_append_c(out, '\n');
+    g_string_append_printf(out, "%s\n", end);
 }
 
 /* What a search of this scenario could watch if it were asked for everything. */
@@ -262,123 +262,138 @@ static uint64_t watchable(const struct explorer *explorer)
     return monitor_judged(&everything);
 }
 
-static void print_row(GString *out, const struct record *record, const struct verdict_row *row)
+/* Those that --guarantee or a line of `expect` names. */
+static uint64_t asked_for(const struct scenario *scenario, const char *option)
 {
-    g_string_append_printf(out, "  %-30s %-9s %s\n", text_of(record, row->guarantee),
-                           record_verdict_name((int32_t)row->verdict), text_of(record, row->explanation));
-}
-
-static void print_names(GString *out, const char *heading, const GString *names)
-{
-    if (names->len > 0) {
-        g_string_append_printf(out, "  %s:%s\n", heading, names->str);
+    g_auto(GStrv) names = g_strsplit(option != NULL ? option : "", ",", -1);
+    guint count = g_strv_length(names);
+    uint64_t asked = 0;
+    for (guint i = 0; i < count + scenario->expectations->len; i++) {
+        const char *name =
+            i < count ? names[i] : g_array_index(scenario->expectations, struct expectation, i - count).name;
+        enum guarantee_id id;
+        asked |= name != NULL && guarantee_find(name, &id) ? UINT64_C(1) << id : 0;
     }
+    return asked;
 }
 
-static void print_table(GString *out, const struct found *found)
-{
-    const struct record *record = found->record;
-    g_autoptr(GString) idle = g_string_new(NULL);
-    for (guint i = 0; i < record->verdicts->len; i++) {
-        const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);
-        if (row->verdict == VERDICT_HOLDS && row->checked == 0) {
-            g_string_append_printf(idle, " %s", text_of(record, row->guarantee));
-        } else {
-            print_row(out, record, row);
-        }
-    }
-    explore_rules_print(out, record);
-    print_names(out, "nothing to check", idle);
-}
+/* Each has a bit per enum guarantee_id. */
+struct groups {
+    uint64_t holding, partial, idle;
+    uint64_t cut;       /* is unknown because the search ended early */
+    uint64_t elsewhere; /* is violated, but not on the path that the screen shows */
+    uint64_t apart;     /* has an explanation of its own, and so a row on the screen */
+};
 
-/* Guarantees with the same verdict share a line. */
-static void print_brief_table(GString *out, const struct found *found)
+static struct groups groups_of(const struct found *found)
 {
-    const struct record *record = found->record;
-    g_autoptr(GString) whole = g_string_new(NULL);
-    g_autoptr(GString) partial = g_string_new(NULL);
-    g_autoptr(GString) elsewhere = g_string_new(NULL);
-    guint holding = 0, cut = 0;
-    for (guint i = 0; i < record->verdicts->len; i++) {
-        const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);
-        const char *name = text_of(record, row->guarantee), *explanation = text_of(record, row->explanation);
-        if (row->verdict == VERDICT_HOLDS && row->checked > 0 && *explanation != '\0') {
-            g_string_append_printf(partial, " %s", name);
-        } else if (row->verdict == VERDICT_HOLDS) {
-            if (row->checked > 0 && holding++ < HOLDING_MOST) {
-                g_string_append_printf(whole, " %s", name);
-            }
+    struct groups groups = {0};
+    guint index = 0;
+    for (uint64_t rest = with_verdict(found); rest != 0; rest &= rest - 1) { /* as in fill_record() */
+        const struct verdict_row *row = record_verdict_at(found->record, index++);
+        const char *explanation = text_of(found->record, row->explanation);
+        uint64_t bit = UINT64_C(1) << __builtin_ctzll(rest);
+        if (row->verdict == VERDICT_HOLDS) {
+            *(row->checked == 0 ? &groups.idle : *explanation == '\0' ? &groups.holding : &groups.partial) |= bit;
         } else if (row->verdict == VERDICT_UNKNOWN && strcmp(explanation, reason_unknown(found)) == 0) {
-            cut++;
+            groups.cut |= bit;
         } else if (row->verdict != VERDICT_VIOLATED || found->told == NULL) {
-            print_row(out, record, row);
-        } else if (violation_of(found->replay, name) == NULL) {
-            g_string_append_printf(elsewhere, " %s", name);
+            groups.apart |= bit;
+        } else if (violation_of(found->replay, text_of(found->record, row->guarantee)) == NULL) {
+            groups.elsewhere |= bit;
         }
     }
-    print_names(out, "violated on another path, which --guarantee NAME shows", elsewhere);
-    if (holding > HOLDING_MOST) {
-        g_string_append_printf(whole, " and %u more", holding - HOLDING_MOST);
-    }
-    print_names(out, COUNTED_AS(holding, "guarantee holds", "guarantees hold"), whole);
-    print_names(out, "no violation, but partly NOT CHECKED", partial);
-    if (cut > 0) {
-        g_string_append_printf(out, "  %s unknown: the search ended early\n",
-                               COUNTED_AS(cut, "guarantee is", "guarantees are"));
-    }
-    explore_rules_print(out, record);
+    return groups;
 }
 
-static void print_unchecked_counts(GString *out, const struct record *record, uint64_t others)
+/* The screen says once why the `cut` ones are unknown. */
+static void print_rows(GString *out, const struct found *found, uint64_t guarantees, uint64_t cut)
 {
-    guint idle = 0;
-    for (guint i = 0; i < record->verdicts->len; i++) {
-        const struct verdict_row *row = &g_array_index(record->verdicts, struct verdict_row, i);
-        idle += row->verdict == VERDICT_HOLDS && row->checked == 0;
+    for (guarantees &= with_verdict(found); guarantees != 0; guarantees &= guarantees - 1) {
+        enum guarantee_id id = (enum guarantee_id)__builtin_ctzll(guarantees);
+        const struct verdict_row *row = verdict_named(found->record, guarantee_info(id)->name);
+        g_string_append_printf(out, "  %-30s %-9s %s\n", guarantee_info(id)->name,
+                               record_verdict_name((int32_t)row->verdict),
+                               has(cut, id) ? "" : text_of(found->record, row->explanation));
     }
+}
+
+static void print_holding(GString *out, uint64_t holding, uint64_t asked)
+{
+    uint64_t named = holding & asked;
+    while (named != holding && __builtin_popcountll(named) < HOLDING_MOST) {
+        named |= UINT64_C(1) << __builtin_ctzll(holding & ~named);
+    }
+    g_autofree char *more = g_strdup_printf(" and %d more", __builtin_popcountll(holding & ~named));
+    print_names(out, COUNTED_AS(__builtin_popcountll(holding), "guarantee holds", "guarantees hold"), named,
+                named == holding ? "" : more);
+}
+
+static void print_unchecked_counts(GString *out, uint64_t idle, uint64_t others)
+{
     g_string_append(out, "  ");
-    if (idle > 0) {
-        g_string_append_printf(out, "%s had nothing to check; ", COUNTED(idle, "guarantee"));
+    if (idle != 0) {
+        g_string_append_printf(out, "%s had nothing to check; ", COUNTED(__builtin_popcountll(idle), "guarantee"));
     }
     if (others != 0) {
         g_string_append_printf(out, "%s cannot be checked here; ",
-                               idle > 0 ? COUNTED(__builtin_popcountll(others), "other")
-                                        : COUNTED(__builtin_popcountll(others), "guarantee"));
+                               idle != 0 ? COUNTED(__builtin_popcountll(others), "other")
+                                         : COUNTED(__builtin_popcountll(others), "guarantee"));
     }
-    g_string_append(out, "--verbose gives the table\n");
+    g_string_append(out, SCREEN_TABLE_HINT "\n");
 }
 
-static void print_verdicts(GString *out, const struct found *found)
+/* On the screen, guarantees with the same verdict share a line.  One that was asked for is never only counted. */
+static void print_verdicts(GString *out, GString *details, const struct found *found, uint64_t asked)
 {
     const struct explorer *explorer = found->explorer;
-    (found->is_brief ? print_brief_table : print_table)(out, found);
+    const struct groups groups = groups_of(found);
+    print_rows(out, found, groups.apart, 0);
+    print_names(out, "violated on another path, which --guarantee NAME shows", groups.elsewhere, "");
+    print_holding(out, groups.holding, asked);
+    print_names(out, "no violation, but partly NOT CHECKED", groups.partial, "");
+    if (groups.cut != 0) {
+        g_string_append_printf(out, "  %s unknown: %s\n",
+                               COUNTED_AS(__builtin_popcountll(groups.cut), "guarantee is", "guarantees are"),
+                               reason_unknown(found));
+    }
+    print_names(out, "asked for, but unknown", groups.cut & asked, "");
+    explore_rules_print(out, found->record);
+    print_rows(details, found, ~groups.apart & ~groups.idle, groups.cut);
+    print_names(details, "nothing to check", groups.idle, "");
+
     uint64_t unasked = ~explorer->watched & watchable(explorer);
     unasked |= explorer->monitors.servers != 0 && !explorer->watches_recovery ? RECOVERY : 0;
     uint64_t barely = explorer->monitors.servers != 0 ? monitor_covered_if_broken() : 0;
     unasked |= barely & ~explorer->watched;
     uint64_t rest = guarantees_about(explorer) & ~with_verdict(found) & ~only_left_out(found);
-    print_unwatched(out, found, "because only a run checks the part that applies here", only_left_out(found), false);
-    print_unwatched(out, found, "except for protocol errors of learners", rest & barely & ~unasked, false);
+    print_names(out, "NOT CHECKED, " ONLY_A_RUN, only_left_out(found), "");
+    print_names(out, "NOT CHECKED, " ONLY_ERRORS, rest & barely & ~unasked, "");
+    print_names(details, "NOT WATCHED, " ONLY_A_RUN, only_left_out(found), "");
+    print_names(details, "NOT WATCHED, " ONLY_ERRORS, rest & barely & ~unasked, "");
     rest &= ~barely | unasked;
-    print_unwatched(out, found, found->is_brief ? "unless --guarantee names them" : "only with --guarantee",
-                    rest & unasked, found->is_brief && __builtin_popcountll(rest & unasked) > NAMES_MOST);
-    if (found->is_brief) {
-        print_unchecked_counts(out, found->record, rest & ~unasked);
-        return;
+    uint64_t optional = rest & unasked, others = rest & ~unasked;
+    bool are_many = __builtin_popcountll(optional) > NAMES_MOST;
+    print_names(out, "NOT CHECKED, unless --guarantee names them", are_many ? 0 : optional, "");
+    if (are_many) {
+        g_string_append_printf(out, "  NOT CHECKED, unless --guarantee names them: %s\n",
+                               COUNTED(__builtin_popcountll(optional), "guarantee"));
     }
-    print_unwatched(out, found, "because no node here can break it", rest & ~unasked & (monitor_covered() | RECOVERY),
-                    false);
-    print_unwatched(out, found, "because no exploration can check it", rest & ~monitor_covered() & ~RECOVERY, false);
+    print_names(out, "asked for, but not checked", (groups.idle | others | (are_many ? optional : 0)) & asked, "");
+    print_unchecked_counts(out, groups.idle, others);
+    print_names(details, "NOT WATCHED, only with --guarantee", optional, "");
+    print_names(details, "NOT WATCHED, because no node here can break it", others & (monitor_covered() | RECOVERY), "");
+    print_names(details, "NOT WATCHED, because no exploration can check it", rest & ~monitor_covered() & ~RECOVERY, "");
 }
 
 /* A breadth-first search with a depth limit misses no shorter path. */
-static char *end_text(const struct found *found, bool is_brief)
+static char *end_text(const struct found *found, bool is_for_screen)
 {
     const char *text = search_end_text(found->explorer->end);
     if (found->explorer->end == SEARCH_COMPLETE && found->explorer->monitors.plugins == 0 && found->rounds != NULL &&
         !found->rounds->has_written) {
-        return is_brief ? g_strdup("complete: every order of events was tried, under the assumptions below")
-                        : g_strconcat(text, ", under the assumptions of its largest complete round", NULL);
+        return is_for_screen ? g_strdup("complete: every order of events was tried, under the assumptions below")
+                             : g_strconcat(text, ", under the assumptions of its largest complete round", NULL);
     }
     if (found->explorer->end != SEARCH_DEPTH || found->options->order != ORDER_BREADTH) {
         return g_strdup(text);
@@ -404,7 +419,6 @@ static void print_bounds(GString *out, const struct found *found)
 {
     enum search_end end = found->explorer->end;
     bool is_too_large = end == SEARCH_STATES || end == SEARCH_STEPS || end == SEARCH_MEMORY || end == SEARCH_TIME;
-    g_string_append(out, found->is_brief ? "" : "\n");
     assumptions_print(out, found->explorer);
     if (found->further != NULL) {
         g_string_append_printf(out, "To search further: %s\n", found->further);
@@ -413,17 +427,9 @@ static void print_bounds(GString *out, const struct found *found)
     }
 }
 
-static void print_text(GString *out, const struct found *found)
+static void print_search(GString *out, const struct found *found)
 {
     const struct explorer *explorer = found->explorer;
-    char *end = end_text(found, found->is_brief);
-    /* The other ends say themselves what is missing. */
-    bool looks_whole = explorer->end == SEARCH_COMPLETE || explorer->end == SEARCH_VIOLATION;
-    g_autofree char *gaps = looks_whole ? outcome_gaps_text(&found->outcome) : g_strdup("");
-    const char *before_gaps = found->is_brief ? "\n  NOT CHECKED: " : "; NOT CHECKED: ";
-    g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ": %s%s%s\n", explorer->scenario->name,
-                           explorer->options.seed, end, *gaps == '\0' ? "" : before_gaps, gaps);
-    g_free(end);
     g_autofree char *within = explore_within_text(explorer);
     g_string_append_printf(out, "  within   %s\n", within);
     for (guint i = 0; i < explorer->scenario->explore_start->len; i++) {
@@ -442,17 +448,16 @@ static void print_text(GString *out, const struct found *found)
                                COUNTED(search_longest_recovery(explorer->search), "event"));
     }
     print_size(out, found);
-    print_coverage(out, found->is_brief ? 0 : found->counts.coverage);
-    rounds_print(out, found->rounds, explorer->monitors.plugins == 0 ? !found->is_verbose : found->is_brief);
+    rounds_print(out, found->rounds, true);
     if (explorer->runs > 1) {
         g_string_append_printf(out, "  run      number %u of this search, which began with %s from earlier runs\n",
                                explorer->runs, COUNTED(explorer->states_before, "state"));
     }
-    g_string_append(out, found->is_brief ? "" : "\n");
-    print_verdicts(out, found);
-    if (found->counterexamples != NULL && found->told == NULL) {
-        print_counterexample(out, found);
-    }
+}
+
+static void print_closing(GString *out, const struct found *found)
+{
+    const struct explorer *explorer = found->explorer;
     g_autofree char *ignored = omissions_of_faults(explorer->scenario);
     if (explorer->end != SEARCH_VIOLATION) {
         print_bounds(out, found);
@@ -595,7 +600,7 @@ static void follow_path(struct found *found, const char *report)
     if (report != NULL && (found->replay == NULL || !story_write(report, found->replay, repeat, &error))) {
         command_lose_output(&found->outcome, error);
     }
-    found->told = found->is_brief && found->replay != NULL ? violation_to_tell(found) : NULL;
+    found->told = found->replay != NULL ? violation_to_tell(found) : NULL;
 }
 
 char *explore_command_to_keep(const struct explore_output *output, const char *file)
@@ -608,8 +613,7 @@ char *explore_command_to_keep(const struct explore_output *output, const char *f
     return g_string_free(command, FALSE);
 }
 
-/* It goes below the heading. */
-static void insert_screen(GString *out, const struct found *found, const struct explore_output *output)
+static void print_story(GString *out, const struct found *found, const struct explore_output *output, int other_lines)
 {
     g_autoptr(GString) remark = g_string_new(NULL);
     g_string_printf(remark, "It takes %s, and none can be left out. ",
@@ -617,9 +621,56 @@ static void insert_screen(GString *out, const struct found *found, const struct 
     failure_screen_add_path(remark, found->replay);
     g_autofree char *next = found->schedule != NULL ? repeat_of_replay(found->schedule, NULL)
                                                     : explore_command_to_keep(output, "found.schedule");
-    gsize at = strcspn(out->str, "\n") + 1;
-    failure_screen_insert(g_string_insert_c(out, (gssize)at, '\n'), at,
-                          (struct screen){found->replay, found->told, .remark = remark->str, .next = next});
+    answers_expectations(out, found->explorer->scenario, found->record, false);
+    failure_screen_add(out,
+                       (struct screen){found->replay, found->told, NULL, next, other_lines + 1, .remark = remark->str});
+    g_string_append_c(out, '\n');
+}
+
+static void print_details(GString *out, const struct found *found, bool is_verbose, const char *table)
+{
+    g_autoptr(GString) lines = g_string_new("\n");
+    g_autofree char *end = end_text(found, false);
+    if (strstr(out->str, end) == NULL) {
+        g_string_append_printf(lines, "  end      %s\n", end);
+    }
+    print_cost(lines, found);
+    print_coverage(lines, found->counts.coverage);
+    rounds_print(lines, found->rounds, found->explorer->monitors.plugins == 0 && !is_verbose);
+    screen_add_untold(out, lines->str);
+    g_string_append_printf(out, "\n%s", table);
+    if (found->told != NULL) {
+        print_counterexample(out, found);
+    }
+}
+
+static void print_text(GString *out, const struct found *found, const struct explore_output *output, bool is_brief)
+{
+    const struct explorer *explorer = found->explorer;
+    g_autofree char *end = end_text(found, true);
+    /* The other ends say themselves what is missing. */
+    bool looks_whole = explorer->end == SEARCH_COMPLETE || explorer->end == SEARCH_VIOLATION;
+    g_autofree char *gaps = looks_whole ? outcome_gaps_text(&found->outcome) : g_strdup("");
+    g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ": %s%s%s\n", explorer->scenario->name,
+                           explorer->options.seed, end, *gaps == '\0' ? "" : "; NOT CHECKED: ", gaps);
+    g_autoptr(GString) search = g_string_new(NULL);
+    g_autoptr(GString) table = g_string_new(NULL);
+    g_autoptr(GString) closing = g_string_new(NULL);
+    print_search(search, found);
+    print_verdicts(search, table, found, asked_for(explorer->scenario, output->guarantees));
+    if (found->counterexamples != NULL && found->told == NULL) {
+        print_counterexample(closing, found);
+    }
+    print_closing(closing, found);
+    if (found->told != NULL) {
+        print_story(out, found, output, terminal_lines(search->str) + terminal_lines(closing->str));
+    }
+    g_string_append(out, search->str);
+    if (!is_brief) {
+        print_details(out, found, output->is_verbose, table->str);
+        g_string_append(out, closing->len == 0 || closing->str[0] == '\n' ? "" : "\n");
+    }
+    g_string_append(out, closing->str);
 }
 
 static void tell_of_disagreement(struct found *found)
@@ -683,8 +734,6 @@ int explore_report(struct explorer *explorer, struct rounds *rounds, const struc
     struct record *record = record_new();
     struct found found = {.explorer = explorer, .record = record, .options = &explorer->asked, .rounds = rounds};
     enum format format = options->format;
-    found.is_verbose = output->is_verbose;
-    found.is_brief = ci_is_brief(&form, output->is_verbose);
     search_counts(explorer->search, &found.counts);
     found.checked = space_checked(explorer->space) | RECOVERY;
     found.counterexamples = counterexamples_new(explorer);
@@ -720,13 +769,14 @@ int explore_report(struct explorer *explorer, struct rounds *rounds, const struc
         found.schedule = NULL;
         command_lose_output(&found.outcome, error);
     }
-    if (found.counterexamples != NULL && (output->report != NULL || found.is_brief)) {
+    if (found.counterexamples != NULL && (output->report != NULL || format != FORMAT_JSON)) {
         follow_path(&found, output->report);
     }
     GString *out = g_string_new(NULL);
-    (format == FORMAT_JSON ? print_json : print_text)(out, &found);
-    if (found.told != NULL) {
-        insert_screen(out, &found, output);
+    if (format == FORMAT_JSON) {
+        print_json(out, &found);
+    } else {
+        print_text(out, &found, output, ci_is_brief(&form, output->is_verbose));
     }
     record_free(found.replay);
     ci_print_outcome(&form, explorer->scenario->name, "explore", &found.outcome, out->str);

@@ -8,9 +8,9 @@
 #include "sim/cmd/sweep/ci.h"
 
 struct explore_output {
-    char *schedule, *report; /* files for the counterexample, or NULL */
-    char **words;            /* of the command line, behind "explore" */
-    char *effort;            /* as typed, or NULL */
+    char *schedule, *report;   /* files for the counterexample, or NULL */
+    char **words;              /* of the command line, behind "explore" */
+    char *effort, *guarantees; /* as typed, or NULL */
     gboolean is_verbose;
     enum ci_service ci;
     struct explore_shards shards;

@@ -1,29 +1,15 @@
 #include "sim/cmd/failures/failure_screen.h"
 
-#include "checker/expect/judged_run.h"
 #include "plots/diagram/diagram.h"
-#include "sim/host/terminal.h"
+#include "protocol/flaw.h"
+#include "sim/world/fault.h"
 
-#define SPARE_LINES 2 /* for what a command has printed while it worked */
+#define SPARE_LINES 2
 
-void failure_screen_insert(GString *out, gsize at, struct screen screen)
+void failure_screen_add(GString *out, struct screen screen)
 {
-    g_autoptr(GString) text = g_string_new(NULL);
-    screen.has_picture = true;
-    screen.other_lines += SPARE_LINES + terminal_lines(out->str);
-    screen_add(text, &screen);
-    g_string_insert(out, (gssize)at, text->str);
-}
-
-void failure_screen_of_run(GString *out, gsize at, struct screen screen, const struct follow_up *run)
-{
-    if (scenario_expects_violation(run->scenario) && *run->unmet != '\0') { /* it may lack the expected one */
-        g_autofree char *line = g_strdup_printf("NOT AS EXPECTED: %s\n", run->unmet);
-        g_string_insert(out, (gssize)at, line);
-    }
-    screen.record = run->record;
-    screen.diagnosis = run->diagnosis;
-    failure_screen_insert(out, at, screen);
+    screen.other_lines += SPARE_LINES;
+    screen_add(out, &screen);
 }
 
 void failure_screen_add_path(GString *out, const struct record *replay)

@@ -42,7 +42,6 @@ static bool run_at_level(struct follow_up *self, enum record_level level, GError
     const struct judging judging = {.repeats = text == NULL ? REPEATS_FOR_TREES : REPEATS_AS_NEEDED,
                                     .outcome = &outcome};
     bool ok = self->scenario != NULL && judged_run(self->scenario, &simulation, judging, self->record, error);
-    self->unmet = outcome_why(&outcome);
     outcome_clear(&outcome);
     return ok;
 }
@@ -92,7 +91,6 @@ void follow_up_clear(struct follow_up *self)
 {
     diagnosis_free(self->diagnosis);
     g_free(self->repeat);
-    g_free(self->unmet);
     record_free(self->record);
     scenario_free(self->scenario);
     shrink_outcome_clear(&self->shrunk);

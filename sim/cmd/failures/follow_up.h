@@ -19,7 +19,6 @@ struct follow_up {
     struct scenario *scenario;
     struct record *record;
     char *repeat; /* is NULL for a scenario without a file */
-    char *unmet;  /* why the run is not as expected, or "" */
     struct diagnosis *diagnosis;
 };
 

@@ -14,10 +14,13 @@ static const struct {
                [BUG_NOT_RUN] = {"not-run", "not run with both"}};
 
 /* What has not changed is only counted. */
-static void add_change(const struct guard *guard, enum bug_change change, bool is_pipe, GString *out)
+static void add_change(const struct guard *guard, enum bug_change change, enum guard_style style, GString *out)
 {
     g_autoptr(GString) names = g_string_new(NULL);
-    guint most = guard->is_verbose ? G_MAXUINT : change > BUG_UNDECIDED ? 0 : guard->is_brief ? NAMES_BRIEF : G_MAXUINT;
+    guint most = guard->is_verbose        ? G_MAXUINT
+                 : change > BUG_UNDECIDED ? 0
+                 : style == STYLE_SCREEN  ? NAMES_BRIEF
+                                          : G_MAXUINT;
     guint count = 0;
     for (guint i = 0; i < guard->jars->bugs->len; i++) {
         const struct jar_bug *bug = guard->jars->bugs->pdata[i];
@@ -29,20 +32,20 @@ static void add_change(const struct guard *guard, enum bug_change change, bool i
         g_string_append_printf(names, most > 0 ? " and %u more" : "%u", count - most);
     }
     if (count > 0) {
-        const char *words = !is_pipe && change == BUG_REMAINS ? "partly fixed" : changes[change].words;
+        const char *words = style != STYLE_DETAILS && change == BUG_REMAINS ? "partly fixed" : changes[change].words;
         g_string_append_printf(out, "%s%s: %s", out->len > 0 ? "; " : "", words, names->str);
     }
 }
 
-void guard_bugs_text(const struct guard *guard, bool is_markdown, GString *out)
+void guard_bugs_text(const struct guard *guard, enum guard_style style, GString *out)
 {
     g_autoptr(GString) lists = g_string_new(NULL);
     for (enum bug_change change = 0; guard->jars != NULL && change <= BUG_NOT_RUN; change++) {
-        add_change(guard, change, !guard->is_brief && !is_markdown, lists);
+        add_change(guard, change, style, lists);
     }
     if (lists->len > 0) {
-        g_string_append_printf(out, "%sKnown bugs %s.\n%s", guard->is_brief || is_markdown ? "" : "\n", lists->str,
-                               is_markdown ? "\n" : "");
+        g_string_append_printf(out, "%sKnown bugs %s.\n%s", style == STYLE_DETAILS ? "\n" : "", lists->str,
+                               style == STYLE_MARKDOWN ? "\n" : "");
     }
 }
 

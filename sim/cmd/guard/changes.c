@@ -20,11 +20,10 @@
 
 /* ---- text and Markdown ---- */
 
-static void add_list(const struct guard *guard, const char *heading, const GString *lines, bool is_markdown,
-                     GString *out)
+static void add_list(const char *heading, const GString *lines, enum guard_style style, GString *out)
 {
-    if (!is_markdown) {
-        g_string_append_printf(out, "%s%s\n%s", guard->is_brief ? "" : "\n", heading, lines->str);
+    if (style != STYLE_MARKDOWN) {
+        g_string_append_printf(out, "%s%s\n%s", style == STYLE_SCREEN ? "" : "\n", heading, lines->str);
         return;
     }
     markdown_add_sentence(out, heading);
@@ -34,7 +33,7 @@ static void add_list(const struct guard *guard, const char *heading, const GStri
     }
 }
 
-static void add_lost_points(const struct guard *guard, bool is_markdown, GString *out)
+static void add_lost_points(const struct guard *guard, enum guard_style style, GString *out)
 {
     g_autoptr(GString) lines = g_string_new(NULL);
     for (guint i = 0; i < guard->lost_points->len; i++) {
@@ -42,15 +41,14 @@ static void add_lost_points(const struct guard *guard, bool is_markdown, GString
         g_string_append_printf(lines, "  %s\n      %s\n", lost->command, lost->summary);
     }
     if (lines->len > 0) {
-        add_list(guard, "These scenarios no longer show their point. Adapt them, or 'make test' may fail:", lines,
-                 is_markdown, out);
+        add_list("These scenarios no longer show their point. Adapt them, or 'make test' may fail:", lines, style, out);
     }
 }
 
-static guint shown_of(const struct guard *guard, guint count)
+static guint shown_of(const struct guard *guard, enum guard_style style, guint count)
 {
-    guint most = guard->is_brief ? PLACES_BRIEF : PLACES_SHOWN;
-    return (guard->jars == NULL && !guard->is_brief) || guard->is_verbose || count <= most + 1 ? count : most;
+    guint most = style == STYLE_SCREEN ? PLACES_BRIEF : PLACES_SHOWN;
+    return (guard->jars == NULL && style != STYLE_SCREEN) || guard->is_verbose || count <= most + 1 ? count : most;
 }
 
 void guard_add_rest(guint shown, guint count, GString *lines)
@@ -129,67 +127,67 @@ static void add_suspect(const struct suspect *suspect, GString *lines)
 }
 
 /* Returns whether these struct line_use have a changed line. */
-static bool add_methods(const struct guard *guard, const char *heading, const GArray *uses, bool is_markdown,
+static bool add_methods(const struct guard *guard, const char *heading, const GArray *uses, enum guard_style style,
                         GString *out)
 {
     g_autoptr(GPtrArray) methods = jars_methods(guard->jars, uses);
     g_autoptr(GString) lines = g_string_new(NULL);
-    for (guint i = 0; i < shown_of(guard, methods->len); i++) {
+    for (guint i = 0; i < shown_of(guard, style, methods->len); i++) {
         g_string_append_printf(lines, "  %s\n", (const char *)methods->pdata[i]);
     }
-    guard_add_rest(shown_of(guard, methods->len), methods->len, lines);
+    guard_add_rest(shown_of(guard, style, methods->len), methods->len, lines);
     if (methods->len > 0) {
-        add_list(guard, heading, lines, is_markdown, out);
+        add_list(heading, lines, style, out);
     }
     return methods->len > 0;
 }
 
-static void add_blamed_methods(const struct guard *guard, const struct suspect *blamed, bool is_markdown, GString *out)
+static void add_blamed_methods(const struct guard *guard, const struct suspect *blamed, enum guard_style style,
+                               GString *out)
 {
     g_autoptr(GString) none = g_string_new(NULL);
     if (!add_methods(guard, "Look in these changed methods, which ran whenever it failed (the rarest first):",
-                     blamed->reached, is_markdown, out)) {
-        add_list(guard, "No changed line ran in all runs that failed.", none, is_markdown, out);
+                     blamed->reached, style, out)) {
+        add_list("No changed line ran in all runs that failed.", none, style, out);
     }
 }
 
-static void add_suspects(const struct guard *guard, bool is_markdown, GString *out)
+static void add_suspects(const struct guard *guard, enum guard_style style, GString *out)
 {
-    bool is_pipe = !guard->is_brief && !is_markdown; /* Scripts read its labels. */
     const char *const headings[JARS_NO_NEWS] = {"Broke",
                                                 "Changed",
                                                 "Logged only by the new jar",
-                                                is_pipe ? "Mended" : "Fixed",
+                                                style == STYLE_DETAILS ? "Mended" : "Fixed",
                                                 "Less frequent, but the bug remains",
-                                                is_pipe ? "Less frequent, but not shown to be mended"
-                                                        : "Less frequent, but not shown to be fixed",
+                                                style == STYLE_DETAILS ? "Less frequent, but not shown to be mended"
+                                                                       : "Less frequent, but not shown to be fixed",
                                                 "Not decided by fresh seeds"};
     const struct suspect *blamed = suspects_find(guard->jars, JARS_BROKE);
     g_autoptr(GString) lines = g_string_new(NULL);
-    if (blamed != NULL && !guard->is_brief) {
-        add_blamed_methods(guard, blamed, is_markdown, out);
+    if (blamed != NULL && style != STYLE_SCREEN) {
+        add_blamed_methods(guard, blamed, style, out);
     }
     for (enum jar_difference difference = 0; difference < JARS_NO_NEWS; difference++) {
         g_string_truncate(lines, 0);
         guint count = 0;
         for (guint i = 0; i < guard->jars->suspects->len; i++) {
             if (suspect_difference(guard->jars, guard->jars->suspects->pdata[i]) == difference &&
-                !(guard->is_brief && guard->failure != NULL && guard->jars->suspects->pdata[i] == blamed)) {
+                !(style == STYLE_SCREEN && guard->failure != NULL && guard->jars->suspects->pdata[i] == blamed)) {
                 add_suspect(guard->jars->suspects->pdata[i], lines);
                 count++;
             }
         }
         if (lines->len > 0) {
             /* A screen may lack room for some of them. */
-            g_autofree char *heading = guard->is_brief && count > 1
+            g_autofree char *heading = style == STYLE_SCREEN && count > 1
                                            ? g_strdup_printf("%s (%u in all):", headings[difference], count)
                                            : g_strconcat(headings[difference], ":", NULL);
-            add_list(guard, heading, lines, is_markdown, out);
+            add_list(heading, lines, style, out);
         }
     }
 }
 
-static void add_lines_run(const struct guard *guard, bool were_held, bool is_markdown, GString *out)
+static void add_lines_run(const struct guard *guard, bool were_held, enum guard_style style, GString *out)
 {
     const struct aiming *aiming = &guard->jars->aiming;
     g_autoptr(GArray) uses = g_array_new(FALSE, FALSE, sizeof(struct line_use));
@@ -200,15 +198,15 @@ static void add_lines_run(const struct guard *guard, bool were_held, bool is_mar
     }
     add_methods(
         guard, were_held ? "These ran, and threads were held there:" : "These ran, but no thread was held there:", uses,
-        is_markdown, out);
+        style, out);
 }
 
-static void add_changed_code(const struct guard *guard, bool is_markdown, GString *out)
+static void add_changed_code(const struct guard *guard, enum guard_style style, GString *out)
 {
     const struct changed_sum *sum = &guard->exercised;
     g_autoptr(GString) lines = g_string_new(NULL);
     g_autoptr(GArray) listed = guard_missed_to_list(sum, guard->is_verbose);
-    for (guint i = 0; i < shown_of(guard, listed->len); i++) {
+    for (guint i = 0; i < shown_of(guard, style, listed->len); i++) {
         const struct missed_code *missed = &g_array_index(listed, struct missed_code, i);
         g_string_append_printf(lines, "  %s:%" G_GUINT64_FORMAT ": ", missed->file, missed->first);
         if (missed->is_branch) {
@@ -218,35 +216,34 @@ static void add_changed_code(const struct guard *guard, bool is_markdown, GStrin
         }
         g_string_append_printf(lines, guard->jars != NULL ? " in %s\n" : "\n      %s\n", missed->text);
     }
-    guard_add_rest(shown_of(guard, listed->len), sum->missed->len, lines);
+    guard_add_rest(shown_of(guard, style, listed->len), sum->missed->len, lines);
     g_autofree char *branches = guard->jars != NULL
                                     ? g_strdup("")
                                     : g_strdup_printf(" and %u of %u branches", sum->branches_run, sum->branches);
     g_autofree char *heading =
         g_strdup_printf("Of the changed code, %u of %s%s ran.%s", sum->lines_run, COUNTED(sum->lines, "line"), branches,
                         lines->len > 0 ? " Not exercised:" : "");
-    add_list(guard, heading, lines, is_markdown, out);
+    add_list(heading, lines, style, out);
     if (guard->jars != NULL && guard->is_verbose) {
-        add_lines_run(guard, false, is_markdown, out);
-        add_lines_run(guard, true, is_markdown, out);
+        add_lines_run(guard, false, style, out);
+        add_lines_run(guard, true, style, out);
     }
 }
 
-void guard_changes_text(const struct guard *guard, bool is_markdown, GString *out)
+void guard_changes_text(const struct guard *guard, enum guard_style style, GString *out)
 {
     if (guard->jars != NULL) {
-        guard_bugs_text(guard, is_markdown, out);
-        add_suspects(guard, is_markdown, out);
+        guard_bugs_text(guard, style, out);
+        add_suspects(guard, style, out);
     }
     if (guard->policies->len > 0) {
         g_autoptr(GString) lines = g_string_new(NULL);
         policies_text(lines, guard->policies);
-        add_list(guard, "These policies differ. That breaks no guarantee, so the search went on.", lines, is_markdown,
-                 out);
+        add_list("These policies differ. That breaks no guarantee, so the search went on.", lines, style, out);
     }
-    add_lost_points(guard, is_markdown, out);
+    add_lost_points(guard, style, out);
     if (guard->exercised.missed != NULL) {
-        add_changed_code(guard, is_markdown, out);
+        add_changed_code(guard, style, out);
     }
 }
 

@@ -5,7 +5,13 @@
 
 #include "checker/campaign/guard/guard.h"
 
-void guard_changes_text(const struct guard *guard, bool is_markdown, GString *out);
+enum guard_style {
+    STYLE_SCREEN,
+    STYLE_DETAILS, /* Scripts read their labels. */
+    STYLE_MARKDOWN,
+};
+
+void guard_changes_text(const struct guard *guard, enum guard_style style, GString *out);
 void guard_changes_json(const struct guard *guard, GString *out);
 
 /* Returns the struct missed_code that a list may show.  Apache's client and tools are left out: they never run. */

@@ -220,7 +220,7 @@ static void add_indented(GString *out, const char *text)
     }
 }
 
-static void add_failure_text(const struct guard *guard, GString *out)
+static void add_failure_text(const struct guard *guard, const char *causes, GString *out)
 {
     /* Beside a failure, only what the machine lost belongs in the headline.  The notes have the other gaps. */
     const struct guard_failure *failure = guard->failure;
@@ -232,7 +232,6 @@ static void add_failure_text(const struct guard *guard, GString *out)
         add_indented(out, failure->scenario);
         g_string_append_c(out, '\n');
     }
-    g_autofree char *causes = guard_causes_of(failure);
     if (causes != NULL) {
         g_string_append_printf(out, "%s\n\n", causes);
     }
@@ -243,7 +242,7 @@ static void add_failure_text(const struct guard *guard, GString *out)
         g_string_append_printf(out, "repeat it:  %s\n", failure->file_command);
     }
     g_string_append_printf(out, "found by:   %s\n", failure->command);
-    if (failure->base != BASE_NOT_TRIED && !guard->is_brief) {
+    if (failure->base != BASE_NOT_TRIED) {
         g_string_append_printf(out, "%s\n", base_sentences[failure->base]);
     }
     if (failure->parting != NULL) {
@@ -251,18 +250,11 @@ static void add_failure_text(const struct guard *guard, GString *out)
     }
 }
 
-static void add_end(const struct guard *guard, GString *out)
+static void add_closing(const struct guard *guard, GString *out)
 {
-    g_autoptr(GPtrArray) notes = guard_notes(guard->notes, gaps_to_tell(guard));
-    for (guint i = 0; i < notes->len; i++) {
-        bool is_told = guard->is_brief && strstr(out->str, notes->pdata[i]) != NULL; /* The headline may have it. */
-        if (!is_told && g_strcmp0(notes->pdata[i], guard->overrun) != 0) {
-            g_string_append_printf(out, "note: %s\n", (const char *)notes->pdata[i]);
-        }
-    }
     add_line(out, "note: ", guard->overrun);
-    g_string_append_printf(out, "%sguard %s in %.0f s", guard->is_brief ? "" : "\n",
-                           guard_verb(guard->results, &guard->outcome, "FAILED"), seconds_of(guard));
+    g_string_append_printf(out, "guard %s in %.0f s", guard_verb(guard->results, &guard->outcome, "FAILED"),
+                           seconds_of(guard));
     guard_add_results(guard->result, guard->results, guard->fail_on, &guard->outcome, out);
     if (guard->failure != NULL) { /* The top may have scrolled out of sight. */
         g_string_append_printf(out, " (%s)", guard_subject(guard->failure));
@@ -270,34 +262,8 @@ static void add_end(const struct guard *guard, GString *out)
     g_string_append_c(out, '\n');
 }
 
-static void add_text(const struct guard *guard, GString *out)
-{
-    if (guard->failure != NULL) {
-        add_failure_text(guard, out);
-    } else {
-        g_autofree char *headline = nothing_broke(guard);
-        g_string_append_printf(out, "%s\n", headline);
-    }
-    guard_changes_text(guard, false, out);
-    if (tells_comparison(guard) && guard->comparison != NULL) {
-        g_string_append_c(out, '\n');
-        const struct comparison told = comparison_to_tell(guard);
-        comparison_text(&told, out);
-    } else if (guard->comparison == NULL) {
-        g_string_append_printf(out, "\nNot compared: %s.\n", guard->not_compared);
-    }
-    g_autofree char *blame = blame_of(guard);
-    g_string_append_printf(out, "%s%s", *blame == '\0' ? "" : "\n", blame);
-    g_string_append_printf(out, "\nWhat ran, from seed %" G_GUINT64_FORMAT ":\n", guard->seed);
-    add_work(guard, false, out);
-    add_end(guard, out);
-}
-
-/* ---- for a terminal ---- */
-
 static void add_brief_work(const struct guard *guard, GString *out)
 {
-    g_string_append_printf(out, "What ran, from seed %" G_GUINT64_FORMAT ":", guard->seed);
     const char *before = " ";
     for (enum guard_part part = 0; part < PART_COMPARE; part++) {
         if (guard_wants(guard, part) && guard_sum(guard, part).scenarios > 0) {
@@ -340,69 +306,92 @@ static char *shorter_command(const char *command)
     return g_string_free(g_string_erase(line, 0, 1), FALSE);
 }
 
-static void prepend_failure(const struct guard *guard, GString *out)
+/* `rest` is what the screen has below the story. */
+static void add_story(const struct guard *guard, const char *rest, GString *out)
 {
     const struct guard_failure *failure = guard->failure;
     const struct verdict_row *violation =
         failure->record == NULL ? NULL : violation_of(failure->record, failure->guarantee);
-    g_autoptr(GString) text = g_string_new(NULL);
     g_autoptr(GString) remark = g_string_new(NULL);
     g_autofree char *advice = guard_blame(guard, remark), *causes = guard_causes_of(failure);
-    add_line(remark, "", remark->len == 0 ? base_sentences[failure->base] : NULL);
     if (violation == NULL || outcome_status(&guard->outcome) == STATUS_MACHINE) {
-        add_failure_text(guard, text);
-        add_line(g_string_append(text, remark->str), "Advice: ", advice);
-        g_string_prepend(out, text->str);
+        add_failure_text(guard, causes, out);
+        add_line(g_string_append(out, remark->str), "Advice: ", advice);
         return;
     }
+    add_line(remark, "", remark->len == 0 ? base_sentences[failure->base] : NULL);
     bool is_diagnosed = g_strcmp0(failure->tested, failure->guarantee) == 0;
-    add_line(remark, "", failure->tests_smaller_run ? "The HTML report has another run than the picture below." : NULL);
+    add_line(remark, "", failure->tests_smaller_run ? "The HTML report has another run than the picture above." : NULL);
     add_line(remark, "", is_diagnosed ? failure->causes : causes);
     add_line(remark, "", failure->parting);
     if (failure->target->part == PART_EXPLORATIONS) {
         failure_screen_add_path(remark, failure->record);
     }
-    add_line(text, "BROKE: ", guard_subject(failure));
-    gsize at = text->len;
-    add_line(text, "HTML report: ", failure->page);
+    add_line(out, "BROKE: ", guard_subject(failure));
     g_autofree char *next = shorter_command(failure->file_command);
-    failure_screen_insert(g_string_prepend(out, text->str), at,
-                          (struct screen){failure->record, violation,
-                                          .remark = remark->len == 0 ? NULL : g_strchomp(remark->str), .advice = advice,
-                                          .next = next, .is_diagnosed = is_diagnosed});
+    int lines = terminal_lines(rest) + (failure->page != NULL);
+    failure_screen_add(out, (struct screen){failure->record, violation, NULL, next, lines,
+                                            .remark = remark->len == 0 ? NULL : g_strchomp(remark->str),
+                                            .advice = advice, .is_diagnosed = is_diagnosed});
+    add_line(out, "HTML report: ", failure->page);
 }
 
-static void add_screen(const struct guard *guard, bool has_room, GString *out)
+/* All but the failure and the closing lines. */
+static void add_body(const struct guard *guard, enum guard_style style, bool has_room, GString *out)
 {
     g_autofree char *headline = guard->failure == NULL ? nothing_broke(guard) : NULL;
     add_line(out, "", headline);
-    guard_changes_text(guard, false, out);
+    guard_changes_text(guard, style, out);
     if (guard->comparison == NULL) {
         g_string_append_printf(out, "Not compared: %s.\n", guard->not_compared);
     } else if (tells_comparison(guard)) {
         struct comparison told = comparison_to_tell(guard);
         told.parting = has_room ? told.parting : NULL;
-        comparison_brief(&told, guard->failure == NULL, out);
+        if (style == STYLE_SCREEN) {
+            comparison_brief(&told, guard->failure == NULL, out);
+        } else {
+            comparison_text(&told, g_string_append_c(out, '\n'));
+        }
     }
-    if (guard->failure == NULL) {
-        g_autofree char *blame = blame_of(guard);
-        g_string_append(out, blame);
+    g_autofree char *blame = guard->failure == NULL ? blame_of(guard) : g_strdup("");
+    g_string_append_printf(out, "%s%sWhat ran, from seed %" G_GUINT64_FORMAT ":", blame,
+                           style == STYLE_SCREEN ? "" : "\n", guard->seed);
+    if (style == STYLE_SCREEN) {
+        add_brief_work(guard, out);
+    } else {
+        add_work(guard, false, g_string_append_c(out, '\n'));
     }
-    add_brief_work(guard, out);
-    add_end(guard, out);
-    if (guard->failure != NULL) {
-        prepend_failure(guard, out);
+    g_autoptr(GPtrArray) notes = guard_notes(guard->notes, gaps_to_tell(guard));
+    for (guint i = 0; i < notes->len; i++) {
+        bool is_told = style == STYLE_SCREEN && strstr(out->str, notes->pdata[i]) != NULL; /* as in the headline */
+        add_line(out, "note: ", is_told || g_strcmp0(notes->pdata[i], guard->overrun) == 0 ? NULL : notes->pdata[i]);
     }
 }
 
-static void add_brief(const struct guard *guard, GString *out)
+static void add_text(const struct guard *guard, GString *out)
 {
-    add_screen(guard, true, out);
-    if (guard->failure == NULL && outcome_status(&guard->outcome) == STATUS_AS_EXPECTED &&
-        terminal_lines(out->str) > GUARD_SCREEN_LINES) {
-        add_screen(guard, false, g_string_truncate(out, 0));
-        guard_fit_screen(out, guard->overrun != NULL ? 2 : 1);
+    g_autoptr(GString) closing = g_string_new(NULL);
+    g_autoptr(GString) body = g_string_new(NULL);
+    add_closing(guard, closing);
+    add_body(guard, STYLE_SCREEN, true, body);
+    g_string_append(body, closing->str);
+    if (guard->failure != NULL) {
+        add_story(guard, body->str, out);
+    } else if (outcome_status(&guard->outcome) == STATUS_AS_EXPECTED && !guard->is_verbose &&
+               terminal_lines(body->str) > GUARD_SCREEN_LINES) {
+        add_body(guard, STYLE_SCREEN, false, g_string_truncate(body, 0));
+        guard_fit_screen(g_string_append(body, closing->str), guard->overrun != NULL ? 2 : 1);
     }
+    g_string_append_len(out, body->str, (gssize)(body->len - closing->len));
+    if (!guard->is_brief) {
+        g_autoptr(GString) details = g_string_new("\n");
+        if (guard->failure != NULL) {
+            add_failure_text(guard, NULL, details);
+        }
+        add_body(guard, STYLE_DETAILS, true, details);
+        screen_add_untold(out, g_string_append_c(details, '\n')->str);
+    }
+    g_string_append(out, closing->str);
 }
 
 /* ---- Markdown ---- */
@@ -464,7 +453,7 @@ static void add_markdown(const struct guard *guard, GString *out)
         add_paragraph(out, "", headline);
     }
     g_string_append(out, "### What changed\n\n");
-    guard_changes_text(guard, true, out);
+    guard_changes_text(guard, STYLE_MARKDOWN, out);
     if (tells_comparison(guard) && guard->comparison != NULL) {
         const struct comparison told = comparison_to_tell(guard);
         comparison_markdown(&told, out);
@@ -529,7 +518,8 @@ static void add_shard_json(const struct guard *guard, GString *out)
     g_autoptr(GString) failure = g_string_new(NULL);
     g_autoptr(GString) comparison = g_string_new(NULL);
     if (guard->failure != NULL) {
-        add_failure_text(guard, failure);
+        g_autofree char *causes = guard_causes_of(guard->failure);
+        add_failure_text(guard, causes, failure);
     }
     if (guard->comparison != NULL && tells_comparison(guard)) {
         const struct comparison told = comparison_to_tell(guard);
@@ -583,10 +573,7 @@ static void add_json(const struct guard *guard, GString *out)
 
 void guard_add_answer(const struct guard *guard, const struct ci_format *format, GString *out)
 {
-    (format->format == FORMAT_JSON ? add_json
-     : format->is_markdown         ? add_markdown
-     : guard->is_brief             ? add_brief
-                                   : add_text)(guard, out);
+    (format->format == FORMAT_JSON ? add_json : format->is_markdown ? add_markdown : add_text)(guard, out);
 }
 
 void guard_print(const struct guard *guard, const struct ci_format *format)

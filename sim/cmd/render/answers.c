@@ -3,25 +3,30 @@
 #include "checker/expect/expect.h"
 #include "checker/guarantee.h"
 #include "checker/runs/recorded.h"
+#include "plots/story/diagnosis_text.h"
 #include "sim/text/table.h"
 
-void answers_expectations(GString *out, const struct record *record, bool is_terminal)
+void answers_expectations(GString *out, const struct scenario *scenario, const struct record *record,
+                          bool is_for_scripts)
 {
     static const struct text_column columns[] = {
         {.heading = "expectation"}, {.heading = "result"}, {.heading = "seen"}};
-    struct scenario *scenario = recorded_expectations(record);
+    g_autoptr(owned_scenario) recorded = scenario == NULL ? recorded_expectations(record) : NULL;
+    scenario = scenario == NULL ? recorded : scenario;
     struct text_table *table = text_table_new(columns, ARRAY_LENGTH(columns));
+    const struct finding *harm = diagnosis_harm(record);
+    bool is_told = false;
     for (guint i = 0; i < scenario->expectations->len; i++) {
         struct expectation_result result = expectation_result(scenario, record, i);
         const struct verdict_row *row = verdict_named(record, result.line);
         bool is_idle = g_str_equal(result.word, "unknown") && row != NULL && row->verdict == VERDICT_HOLDS;
+        is_told = harm != NULL && g_str_equal(result.line, finding_subject(harm));
         text_table_take(table, result.line);
-        text_table_add(table, "%s", is_terminal && is_idle ? "not exercised" : result.word);
+        text_table_add(table, "%s", is_idle && !is_for_scripts ? "not exercised" : result.word);
         text_table_take(table, result.seen);
     }
-    if (text_table_rows(table) > 0) {
+    if (text_table_rows(table) > (is_told && !is_for_scripts ? 1 : 0)) {
         text_table_plain(table, 0, 2, g_string_append_c(out, '\n'));
     }
     text_table_free(table);
-    scenario_free(scenario);
 }

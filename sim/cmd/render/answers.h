@@ -3,10 +3,12 @@
 #define SIM_CMD_RENDER_ANSWERS_H
 
 #include "sim/record/record.h"
+#include "sim/scenario/scenario.h"
 
-/* Nothing if the scenario has no such line.  Scripts read the table of a pipe, which has `unknown` also for a guarantee
- * that had nothing to check. */
-void answers_expectations(GString *out, const struct record *record, bool is_terminal);
+/* Nothing if the scenario has no such line, or only the one whose miss the story tells.  NULL stands for the recorded
+ * scenario.  Scripts get that line too, and `unknown` also for a guarantee that had nothing to check. */
+void answers_expectations(GString *out, const struct scenario *scenario, const struct record *record,
+                          bool is_for_scripts);
 
 /* The operations, answers, watch events and sessions of the clients that run scripts, among the faults.  Unless it
  * `is_whole`, a long transcript is cut. */

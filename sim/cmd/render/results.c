@@ -181,7 +181,7 @@ static void add_own_flaws(GString *out, const struct record *record)
     }
 }
 
-static void add_heading(GString *out, const struct report_of_run *report, bool is_brief)
+void report_first_lines(GString *out, const struct report_of_run *report)
 {
     const struct record *record = report->record;
     const struct run_info *run = &record->run;
@@ -191,11 +191,7 @@ static void add_heading(GString *out, const struct report_of_run *report, bool i
     if (release != NULL) {
         g_string_append_printf(out, "  release %s", release);
     }
-    if (is_brief) {
-        add_own_flaws(out, record);
-    } else if (length_of(run->flaws) > 0) {
-        g_string_append_printf(out, "  flaws: %.*s", run->flaws.length, octets_of(record, run->flaws));
-    }
+    add_own_flaws(out, record);
     g_string_append_c(out, '\n');
     if (report->title != NULL) {
         g_string_append_printf(out, "%s\n", report->title);
@@ -231,9 +227,13 @@ static void add_counts(GString *out, const struct record *record)
 
 static void add_explanation(GString *out, const struct record *record, const struct verdict_row *row)
 {
-    g_string_append_printf(out, "\n%.*s is %s:\n%.*s\n", length_of(row->guarantee), octets_of(record, row->guarantee),
-                           record_verdict_name((int32_t)row->verdict), length_of(row->explanation),
-                           octets_of(record, row->explanation));
+    g_autofree char *name = record_copy(record, row->guarantee), *explanation = record_copy(record, row->explanation);
+    g_autofree char *heading = g_strdup_printf("\n%s is %s:\n", name, record_verdict_name((int32_t)row->verdict));
+    if (strstr(out->str, heading) == NULL) {
+        g_string_append_printf(out, "%s%s\n", heading, explanation);
+    } else {
+        g_string_append_printf(out, "\nThe whole evidence for %s:\n%s\n", name, explanation);
+    }
     program_text_add(out, record, row);
 }
 
@@ -250,6 +250,11 @@ static void add_explanations(GString *out, const struct record *record, enum ver
             add_explanation(out, record, row);
         }
     }
+}
+
+void report_violations(GString *out, const struct record *record)
+{
+    add_explanations(out, record, VERDICT_VIOLATED);
 }
 
 /* What a guarantee holds in spite of. */
@@ -384,30 +389,12 @@ static void add_policies(GString *out, const struct record *record)
     policies_text(out, policies);
 }
 
-static void add_warnings(GString *out, const struct record *record, const char *gap)
+static void add_warnings(GString *out, const struct record *record)
 {
     for (guint i = 0; i < record->warnings->len; i++) {
         g_autofree char *line = recorded_warning_line(record, i);
-        g_string_append_printf(out, "%s%s\n", i == 0 ? gap : "", line);
+        g_string_append_printf(out, "%s\n", line);
     }
-}
-
-static void add_and_free(GString *out, char **lines, size_t count)
-{
-    for (size_t i = 0; i < count; i++) {
-        if (lines[i] != NULL) {
-            g_string_append_printf(out, "%s\n", lines[i]);
-        }
-        g_free(lines[i]);
-    }
-}
-
-static void add_outage(GString *out, const struct record *record)
-{
-    char *lines[] = {outage_text(record),     outage_of_writes_text(record),
-                     downtime_text(record),   rivals_text(record, setting_initial(SETTING_RECONNECT_PAUSE)),
-                     large_data_text(record), not_serving_text(record)};
-    add_and_free(out, lines, ARRAY_LENGTH(lines));
 }
 
 static char *conclusion(const struct report_of_run *report)
@@ -439,25 +426,10 @@ void report_drawn(GString *out, const struct report_of_run *report, const char *
     g_strfreev(pairs);
 }
 
-static void add_expectations(GString *out, const struct report_of_run *report)
+static void add_expectations(GString *out, const struct report_of_run *report, bool is_for_scripts)
 {
     if (report->saved == NULL || !report->saved->is_regression) {
-        answers_expectations(out, report->record, command_is_brief(false));
-    }
-}
-
-/* `gap` stands before each paragraph. */
-static void add_end(GString *out, const struct report_of_run *report, const char *headline, const char *gap)
-{
-    if (report->diagnosis != NULL && report->diagnosis->releases != NULL) {
-        g_string_append_printf(out, "%s%s\n", gap, report->diagnosis->releases);
-    }
-    if (report->saved != NULL && report->saved->note != NULL) {
-        g_string_append_printf(out, "%s%s\n", gap, report->saved->note);
-    }
-    g_string_append_printf(out, "%s%s\n", gap, headline);
-    if (report->record->run.digest != 0) { /* of a live run there is none */
-        g_string_append_printf(out, "digest %016" G_GINT64_MODIFIER "x\n", report->record->run.digest);
+        answers_expectations(out, NULL, report->record, is_for_scripts);
     }
 }
 
@@ -471,52 +443,7 @@ static void add_remedy(GString *out, const struct report_of_run *report)
     }
 }
 
-static void add_long_text(GString *out, const struct report_of_run *report)
-{
-    const struct record *record = report->record;
-    add_heading(out, report, false);
-    size_t heading = out->len;
-    if (report->announced != NULL) {
-        diagnosis_add_causes(out, report->diagnosis, false);
-        diagnosis_add_command(out, report->diagnosis, "");
-    }
-    add_expectations(out, report);
-    answers_transcript(out, record, report->is_verbose);
-    g_string_append(out, out->len > heading ? "\n" : "");
-    add_counts(out, record);
-    add_outage(out, record);
-    chosen_summarise(out, record);
-    if (outcome_status(report->outcome) != STATUS_AS_EXPECTED || report->is_verbose) {
-        report_drawn(out, report, "");
-    }
-    add_explanations(out, record, VERDICT_VIOLATED);
-    add_remedy(out, report);
-    add_allowed(out, record);
-    bool has_users = record_asks_programs(record);
-    if (has_users) {
-        rule_results_table(out, record);
-        g_string_append(out, "\nOnly these rules judge your data. Below, reads and writes are those of ZooKeeper.\n");
-    }
-    add_table(out, record, report->is_verbose);
-    if (!report->is_verbose) {
-        add_idle(out, record);
-    }
-    if (!has_users) {
-        rule_results_table(out, record);
-    }
-    if (report->is_verbose) {
-        add_explanations(out, record, VERDICT_UNKNOWN);
-        add_skipped(out, record);
-    } else {
-        add_reasons(out, record);
-    }
-    add_policies(out, record);
-    add_warnings(out, record, "\n");
-    g_autofree char *headline = conclusion(report);
-    add_end(out, report, headline, "\n");
-}
-
-/* ---- text for a terminal ------------------------------------------------------------------------------------------- */
+/* ---- the screen ---------------------------------------------------------------------------------------------------- */
 
 static bool has_long_downtime(const struct record *record, int64_t least_ns)
 {
@@ -530,144 +457,191 @@ static bool has_long_downtime(const struct record *record, int64_t least_ns)
     return false;
 }
 
-/* A client pauses before it connects again, so an outage within that pause is no news. */
-static void add_long_outages(GString *out, const struct record *record)
+/* A client pauses before it connects again, so an outage within that pause is no news, and only a detail. */
+static void add_outages(GString *out, const struct record *record, bool has_all)
 {
     int64_t longest_ns, total_ns, least_ns = setting_initial(SETTING_RECONNECT_PAUSE);
     outage_lengths(record, &longest_ns, &total_ns);
-    char *lines[] = {longest_ns >= least_ns ? outage_text(record) : NULL,
-                     outage_of_writes_ns(record) >= longest_ns + least_ns ? outage_of_writes_text(record) : NULL,
-                     longest_ns < least_ns && has_long_downtime(record, least_ns) ? downtime_text(record) : NULL,
-                     rivals_text(record, least_ns),
-                     large_data_text(record),
-                     not_serving_text(record)};
-    add_and_free(out, lines, ARRAY_LENGTH(lines));
-}
-
-/* The lines above have named each violation, so the result only counts a list of them all. */
-static char *brief_conclusion(const struct report_of_run *report)
-{
-    guint count = 0;
-    const struct verdict_row *row;
-    for (guint i = 0; (row = verdict_shown(report->record, i)) != NULL; i++) {
-        count += row->verdict == VERDICT_VIOLATED;
+    char *lines[] = {
+        has_all || longest_ns >= least_ns ? outage_text(record) : NULL,
+        has_all || outage_of_writes_ns(record) >= longest_ns + least_ns ? outage_of_writes_text(record) : NULL,
+        has_all || (longest_ns < least_ns && has_long_downtime(record, least_ns)) ? downtime_text(record) : NULL,
+        rivals_text(record, least_ns),
+        large_data_text(record),
+        not_serving_text(record)};
+    for (size_t i = 0; i < ARRAY_LENGTH(lines); i++) {
+        if (lines[i] != NULL) {
+            g_string_append_printf(out, "%s\n", lines[i]);
+        }
+        g_free(lines[i]);
     }
-    bool lists_all = count > 1 && count == report->outcome->violations.count;
-    return lists_all ? outcome_brief_headline(report->outcome, "NOT as expected") : conclusion(report);
 }
 
-static void add_brief_end(GString *out, const struct report_of_run *report)
+static void add_holding(GString *out, const struct record *record)
 {
-    const struct record *record = report->record;
     guint holding = 0;
     for (guint i = 0; i < record->verdicts->len; i++) {
         holding += record_verdict_at(record, i)->verdict == VERDICT_HOLDS && record_verdict_at(record, i)->checked > 0;
     }
     chosen_summarise(out, record);
     add_allowed(out, record);
+    const char *count = COUNTED_AS(holding, "guarantee holds", "guarantees hold");
     if (record_asks_programs(record)) {
         rule_results_lines(out, record);
-        g_string_append_printf(out, "ZooKeeper and its clients: %s; --verbose gives the table%s\n",
-                               COUNTED_AS(holding, "guarantee holds", "guarantees hold"), missing_line(record));
+        g_string_append_printf(out, "ZooKeeper and its clients: %s; " SCREEN_TABLE_HINT "%s\n", count,
+                               missing_line(record));
     } else {
         g_autoptr(GString) idle = g_string_new(NULL);
         add_idle(idle, record);
-        g_string_append_printf(out, "%s; --verbose gives the table%s%s",
-                               COUNTED_AS(holding, "guarantee holds", "guarantees hold"), idle->len > 0 ? "; " : "\n",
-                               idle->str);
+        g_string_append_printf(out, "%s; " SCREEN_TABLE_HINT "%s%s", count, idle->len > 0 ? "; " : "\n", idle->str);
         rule_results_lines(out, record);
     }
-    add_reasons(out, record);
-    add_policies(out, record);
-    add_warnings(out, record, "");
-    g_autofree char *headline = brief_conclusion(report);
-    add_end(out, report, headline, "");
 }
 
-static guint count_expectations(const struct record *record)
-{
-    struct scenario *scenario = recorded_expectations(record);
-    guint count = scenario->expectations->len;
-    scenario_free(scenario);
-    return count;
-}
-
-static void add_brief_failure(GString *out, const struct report_of_run *report, const struct verdict_row *violation)
+static void add_closing(GString *out, const struct report_of_run *report, const char *verdict)
 {
     const struct record *record = report->record;
-    const struct finding *finding = finding_of(record, violation);
+    add_reasons(out, record);
+    add_policies(out, record);
+    add_warnings(out, record);
+    if (report->diagnosis != NULL && report->diagnosis->releases != NULL) {
+        g_string_append_printf(out, "%s\n", report->diagnosis->releases);
+    }
+    if (report->saved != NULL && report->saved->note != NULL) {
+        g_string_append_printf(out, "%s\n", report->saved->note);
+    }
+    g_string_append_printf(out, "%s\n", verdict);
+    if (record->run.digest != 0) { /* of a live run there is none */
+        g_string_append_printf(out, "digest %016" G_GINT64_MODIFIER "x\n", record->run.digest);
+    }
+}
+
+static void add_story(GString *out, const struct report_of_run *report, struct screen screen)
+{
+    const struct record *record = report->record;
+    const struct finding *finding = finding_of(record, screen.violation);
     bool is_smaller = report->diagnosis != NULL && report->diagnosis->small != NULL;
+    const char *repeat = is_smaller ? report->diagnosis->small->command : report->repeat;
+    g_autofree char *next =
+        repeat == NULL || report->written != NULL ? NULL : g_strconcat(repeat, " --report run.html", NULL);
     g_autoptr(GString) end = g_string_new(NULL);
-    if (count_expectations(record) > 1) { /* the result says what came of a single one */
-        add_expectations(out, report);
+    if (report->written != NULL) {
+        g_string_printf(end, "Next, open the report: %s\n", report->written);
     }
     if (!is_smaller && subject_wait_end_ns(finding) < 0 &&
         (finding->wait.until_ns > finding->wait.from_ns || data_text_tells(finding) ||
          expectation_is_missed(finding))) {
-        add_long_outages(end, record);
+        add_outages(end, record, false);
     }
-    add_brief_end(end, report);
-    const char *repeat = is_smaller ? report->diagnosis->small->command : report->repeat;
-    g_autofree char *next =
-        repeat == NULL || report->written != NULL ? NULL : g_strconcat(repeat, " --report run.html", NULL);
-    if (report->written != NULL) {
-        g_autofree char *line = g_strdup_printf("Next, open the report: %s\n", report->written);
-        g_string_prepend(end, line);
-    }
-    screen_add(out, &(struct screen){record, violation, report->diagnosis, next, .has_picture = true,
-                                     .other_lines = terminal_lines(end->str),
-                                     .purpose = "for an HTML report that shows each step"});
+    add_holding(end, record);
+    add_expectations(out, report, false);
+    screen.next = next;
+    screen.purpose = "for an HTML report that shows each step";
+    screen.other_lines += terminal_lines(end->str);
+    screen_add(out, &screen);
     g_string_append(out, end->str);
 }
 
-static void add_brief_text(GString *out, const struct report_of_run *report)
+/* For a run without a story.  Returns whether it had room for the transcript. */
+static bool add_summary(GString *out, const struct report_of_run *report, int closing_lines)
 {
     const struct record *record = report->record;
-    const struct verdict_row *violation = diagnosis_violation(record, report->diagnosis);
-    add_heading(out, report, true);
-    if (finding_of(record, violation) != NULL && record->run.digest != 0) { /* a live run cannot be repeated */
-        add_brief_failure(out, report, violation);
-        return;
-    }
     g_autoptr(GString) answers = g_string_new(NULL);
     g_autoptr(GString) end = g_string_new(NULL);
     add_counts(end, record);
-    add_long_outages(end, record);
-    add_explanations(end, record, VERDICT_VIOLATED);
-    add_brief_end(end, report);
-    add_expectations(answers, report);
+    add_outages(end, record, false);
+    report_violations(end, record);
+    add_remedy(end, report);
+    add_holding(end, record);
+    add_expectations(answers, report, false);
     gsize table = answers->len;
-    answers_transcript(answers, record, false);
-    bool is_long =
-        terminal_lines(out->str) + terminal_lines(answers->str) + terminal_lines(end->str) > SCREEN_LINES_OF_PASS;
+    answers_transcript(answers, record, report->is_verbose);
     /* Without expectations, the transcript is the answer. */
-    if (is_long && table > 0 && answers->len > table && record->run.digest != 0) {
-        g_string_append(g_string_truncate(answers, table), "--verbose shows each step of the scripts\n");
+    bool is_cut = table > 0 && answers->len > table && record->run.digest != 0 && !report->is_verbose &&
+                  terminal_lines(out->str) + terminal_lines(answers->str) + terminal_lines(end->str) + closing_lines >
+                      SCREEN_LINES_OF_PASS;
+    if (is_cut) {
+        g_string_append(g_string_truncate(answers, table), "-v or a pipe adds each step of the scripts\n");
     }
     if (answers->len > 0) {
         g_string_append_printf(out, "%s\n", answers->str + 1); /* without its empty first line */
     }
     g_string_append(out, end->str);
+    return !is_cut;
 }
 
-void report_first_lines(GString *out, const struct report_of_run *report)
+/* ---- the details --------------------------------------------------------------------------------------------------- */
+
+static void add_facts(GString *out, const struct report_of_run *report)
 {
-    if (report->announced != NULL) {
-        add_heading(out, report, command_is_brief(report->is_verbose));
+    const struct record *record = report->record;
+    g_autoptr(GString) facts = g_string_new(NULL);
+    if (report->diagnosis != NULL) {
+        diagnosis_add_command(facts, report->diagnosis, "");
     }
+    add_expectations(facts, report, true);
+    add_counts(g_string_append_c(facts, '\n'), record);
+    g_autofree char *flaws = record_copy(record, record->run.flaws), *release = release_of_run(record);
+    if (release != NULL && *flaws != '\0') { /* the heading lacks those of the release */
+        g_string_append_printf(facts, "flaws: %s\n", flaws);
+    }
+    add_outages(facts, record, true);
+    if (outcome_status(report->outcome) != STATUS_AS_EXPECTED || report->is_verbose) {
+        report_drawn(facts, report, "");
+    }
+    screen_add_untold(out, facts->str);
+    g_string_truncate(out, out->len - (gsize)g_str_has_suffix(out->str, "\n\n"));
+}
+
+static void add_tables(GString *out, const struct record *record, bool is_verbose)
+{
+    bool has_users = record_asks_programs(record);
+    if (has_users) {
+        rule_results_table(out, record);
+        g_string_append(out, "\nOnly these rules judge your data. Below, reads and writes are those of ZooKeeper.\n");
+    }
+    add_table(out, record, is_verbose);
+    if (!is_verbose) {
+        add_idle(out, record);
+    }
+    if (!has_users) {
+        rule_results_table(out, record);
+    }
+    if (is_verbose) {
+        add_explanations(out, record, VERDICT_UNKNOWN);
+        add_skipped(out, record);
+    }
+    g_string_append_c(out, '\n');
 }
 
 void report_text(GString *out, const struct report_of_run *report)
 {
-    gssize start = (gssize)out->len;
-    if (command_is_brief(report->is_verbose)) {
-        add_brief_text(out, report);
-    } else {
-        add_long_text(out, report);
+    const struct record *record = report->record;
+    const struct verdict_row *violation = diagnosis_violation(record, report->diagnosis);
+    g_autofree char *verdict = conclusion(report);
+    g_autoptr(GString) closing = g_string_new(NULL);
+    add_closing(closing, report, verdict);
+    int lines = terminal_lines(closing->str);
+    report_first_lines(out, report);
+    gsize heading = out->len;
+    bool has_story = finding_of(record, violation) != NULL && record->run.digest != 0; /* a live run cannot repeat */
+    bool has_transcript = !has_story && add_summary(out, report, lines);
+    if (has_story) {
+        add_story(out, report,
+                  (struct screen){record, violation, report->diagnosis, .other_lines = lines, .verdict = verdict});
     }
-    g_autoptr(GString) printed = g_string_new(NULL); /* the layout had to count these lines */
-    report_first_lines(printed, report);
-    g_string_erase(out, start, (gssize)printed->len);
+    if (!command_is_brief(report->is_verbose)) {
+        if (!has_transcript) {
+            answers_transcript(out, record, report->is_verbose);
+        }
+        add_facts(out, report);
+        if (has_story) {
+            report_violations(out, record);
+        }
+        add_tables(out, record, report->is_verbose);
+    }
+    g_string_append(out, closing->str);
+    g_string_erase(out, 0, report->announced != NULL ? (gssize)heading : 0); /* the layout had to count these lines */
 }
 
 /* ---- JUnit --------------------------------------------------------------------------------------------------------- */
@@ -688,7 +662,7 @@ void report_junit(GString *out, const struct report_of_run *report)
         diagnosis_add_causes(story, report->diagnosis, false);
     }
     add_remedy(story, report);
-    add_warnings(warnings, record, "");
+    add_warnings(warnings, record);
     junit_case(out, scenario, name, report->outcome, story->str, warnings->len > 0 ? warnings->str : NULL);
 }
 

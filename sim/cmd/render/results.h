@@ -28,8 +28,11 @@ struct report_of_run {
 /* The heading and the announced violation, for the time before the diagnosis. */
 void report_first_lines(GString *out, const struct report_of_run *report);
 
-/* Heading, what is violated, verdict table, warnings, whether all is as expected, digest.  A terminal gets one screen. */
+/* The screen, with the details that its reader gets (plots/story/screen.h). */
 void report_text(GString *out, const struct report_of_run *report);
+
+/* The whole explanation of each violation, also of the one that `out` has told. */
+void report_violations(GString *out, const struct record *record);
 
 /* The drawn settings, if there are any, on lines that begin with `indent`. */
 void report_drawn(GString *out, const struct report_of_run *report, const char *indent);

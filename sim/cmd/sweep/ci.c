@@ -151,10 +151,10 @@ static void add_folded(enum ci_service service, const char *section, const char 
     }
 }
 
-static void add_tables(enum ci_service service, const struct sweep_summary *summary, bool is_verbose, GString *out)
+static void add_tables(enum ci_service service, const struct sweep_summary *summary, bool is_brief, GString *out)
 {
     GString *table = g_string_new(NULL);
-    sweep_summary_table(summary, service == CI_NONE && command_is_brief(is_verbose), table);
+    sweep_summary_table(summary, is_brief, table);
     ci_disarm(service, table);
     add_folded(service, "zksim_verdicts", "Number of runs in which each guarantee held", table, out);
     if (summary->coverage != NULL) {
@@ -305,13 +305,13 @@ static void add_annotations(enum ci_service service, const struct sweep_summary 
     }
 }
 
-void ci_add_summary(enum ci_service service, const struct sweep_summary *summary, bool is_verbose, GString *out)
+void ci_add_summary(enum ci_service service, const struct sweep_summary *summary, bool is_brief, GString *out)
 {
     GString *text = g_string_new(NULL);
     failures_text(summary->differences, text);
     ci_disarm(service, text);
     g_string_append(out, text->str);
-    add_tables(service, summary, is_verbose, out);
+    add_tables(service, summary, is_brief, out);
     sweep_summary_counts(summary, g_string_truncate(text, 0));
     ci_disarm(service, text);
     g_string_append(out, text->str);

@@ -58,12 +58,12 @@ void ci_print_early(const struct ci_format *format, GString *lines);
 const char *ci_after_early(const char *text, const GString *lines);
 
 /* Appends the end of a sweep as text.  A service folds its tables; GitHub gets an annotation for each way of failing, the first ten. */
-void ci_add_summary(enum ci_service service, const struct sweep_summary *summary, bool is_verbose, GString *out);
+void ci_add_summary(enum ci_service service, const struct sweep_summary *summary, bool is_brief, GString *out);
 
 /* Adds to the page of the job, where there is one; false with an error if that cannot be written. */
 bool ci_write_page(enum ci_service service, const struct sweep_summary *summary, GError **error);
 
-/* Whether the answer is plain text for a terminal, and so has to fit one screen. */
+/* Whether the answer is plain text for a terminal, and so is one screen without details. */
 bool ci_is_brief(const struct ci_format *format, bool is_verbose);
 
 #endif

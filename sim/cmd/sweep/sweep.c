@@ -7,12 +7,16 @@
 #include "checker/expect/regression.h"
 #include "checker/runs/saved.h"
 #include "checker/runs/scenario_files.h"
+#include "checker/shrink/reruns/attempt.h"
 #include "plots/story/diagnosis_json.h"
 #include "plots/story/diagnosis_section.h"
+#include "plots/story/diagnosis_text.h"
 #include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/cli/seeds.h"
 #include "sim/cmd/failures/failure_folders.h"
 #include "sim/cmd/failures/failure_screen.h"
+#include "sim/cmd/failures/follow_up.h"
+#include "sim/cmd/render/answers.h"
 #include "sim/cmd/sweep/ci.h"
 #include "sim/cmd/sweep/sweep_report.h"
 #include "sim/host/interrupt.h"
@@ -22,6 +26,8 @@
 #include "sim/words/output_folder.h"
 #include "sim/words/release_words.h"
 
+#define CHEAP_EVENTS 1000000U
+
 struct sweep_output {
     struct sweep *sweep;
     char *folder;     /* for what is kept of failures; NULL: nothing */
@@ -30,7 +36,8 @@ struct sweep_output {
     enum effort effort, effort_of_pages;
     gboolean is_verbose;
     bool has_noted, is_brief;
-    int early_lines; /* of the first failure, which a terminal gets at once */
+    bool has_real_code;
+    int early_lines; /* of the first failure, which the screen begins with */
     FILE *log;       /* where failures are told as they come */
     GString *cases;  /* for JUnit */
     struct junit_counts counts;
@@ -58,13 +65,13 @@ static void print_answer(void *self, const struct sweep_answer *answer)
         output->has_noted = answer->texts[SWEEP_TEXT_NOTE]->len > 0;
     }
     ci_disarm(output->ci, answer->texts[SWEEP_TEXT_LOG]);
-    if (!output->is_brief || answer->result.outcome == SWEEP_MACHINE) {
-        print_text(answer->texts[SWEEP_TEXT_LOG], FORMAT_TEXT, output->log);
-    } else if (output->early_lines == 0 && answer->texts[SWEEP_TEXT_LOG]->len > 0) {
-        g_autoptr(GString) line = g_string_new(answer->texts[SWEEP_TEXT_LOG]->str);
-        print_text(g_string_truncate(line, strcspn(line->str, "\n") + 1), FORMAT_TEXT, output->log);
+    g_autoptr(GString) line = g_string_new(NULL);
+    const GString *log = answer->texts[SWEEP_TEXT_LOG];
+    if (output->early_lines == 0 && log->len > 0 && answer->result.outcome != SWEEP_MACHINE) {
+        g_string_append_len(line, log->str, (gssize)strcspn(log->str, "\n") + 1);
         output->early_lines = terminal_lines(line->str);
     }
+    print_text(output->is_brief && answer->result.outcome != SWEEP_MACHINE ? line : log, FORMAT_TEXT, output->log);
     if (answer->result.outcome != SWEEP_MACHINE) {
         print_text(answer->texts[SWEEP_TEXT_JSON], FORMAT_JSON, stdout);
         g_string_append(output->cases, answer->texts[SWEEP_TEXT_JUNIT]->str);
@@ -86,41 +93,50 @@ static struct follow_up diagnose_first(struct sweep *sweep, const struct sweep_o
     if (first != NULL && first->events > 0 && ferror(stdout) == 0) {
         run.order =
             (struct shrink_order){first->scenario, first->seed, sweep->job.options, .jobs = sweep->campaign.jobs};
-        follow_up_diagnose(&run, output->is_brief, &sweep->summary.ending);
+        /* Without a diagnosis, the story is worth only a cheap rerun. */
+        bool is_worth = output->effort != EFFORT_NONE || (!output->has_real_code && first->events <= CHEAP_EVENTS);
+        follow_up_diagnose(&run, is_worth && sweep->job.options->format == FORMAT_TEXT, &sweep->summary.ending);
     }
     return run;
 }
 
-/* Tells the first failure, and lists the others. */
-static void print_screen(const struct sweep *sweep, const struct follow_up *run, int early_lines)
+/* Tells the first failure.  The screen lists the failures only if there are others. */
+static void add_text(const struct sweep *sweep, const struct sweep_output *output, const struct follow_up *run,
+                     GString *out)
 {
-    const GPtrArray *failures = sweep->summary.differences;
-    const struct failure *first = failures->pdata[0];
-    struct sweep_summary counts = sweep->summary;
+    struct sweep_summary brief = sweep->summary;
     g_autoptr(GPtrArray) none = failures_new();
-    counts.differences = none;
-    g_autofree char *name = scenario_to_type(first->scenario), *next = failure_repeat(first);
-    g_autoptr(GString) out = g_string_new(NULL);
-    g_string_printf(out, "%s seed %" G_GUINT64_FORMAT ": %s in this way\n", name, first->seed,
-                    COUNTED_AS(first->count, "run fails", "runs fail"));
-    gsize at = out->len;
-    failures_text_after_first(failures, out);
-    ci_add_summary(CI_NONE, &counts, false, out);
-    const char *remark = run->diagnosis->bugs == NULL ? first->cause : NULL;
-    failure_screen_of_run(out, at, (struct screen){.remark = remark, .next = next, .other_lines = early_lines}, run);
-    command_print_as(FORMAT_TEXT, out->str);
+    if (run->diagnosis != NULL) {
+        const struct failure *first = brief.differences->pdata[0];
+        brief.differences = brief.differences->len == 1 ? none : brief.differences;
+        ci_add_summary(CI_NONE, &brief, true, out);
+        int lines = output->early_lines + terminal_lines(out->str);
+        g_autofree char *name = scenario_to_type(first->scenario), *next = failure_repeat(first);
+        g_string_printf(out, "%s seed %" G_GUINT64_FORMAT ": %s in this way\n", name, first->seed,
+                        COUNTED_AS(first->count, "run fails", "runs fail"));
+        answers_expectations(out, NULL, run->record, false);
+        const char *remark = run->diagnosis->bugs == NULL ? first->cause : NULL;
+        failure_screen_add(out, (struct screen){run->record, NULL, run->diagnosis, next, lines, .remark = remark});
+        if (!output->is_brief) {
+            diagnosis_add_command(g_string_prepend_c(out, '\n'), run->diagnosis, "");
+        }
+        g_autofree char *shown = printable_text(out->str, out->len);
+        ci_disarm(output->ci, g_string_assign(out, shown));
+    }
+    ci_add_summary(output->ci, output->is_brief ? &brief : &sweep->summary, output->is_brief, out);
 }
 
 static void print_summary(const struct sweep *sweep, const struct sweep_output *output, const struct follow_up *first)
 {
-    g_autofree char *section = diagnosis_section(first->diagnosis, first->order.path);
-    g_autoptr(GString) out = g_string_new(section);
-    ci_disarm(output->ci, out);
-    print_text(out, FORMAT_TEXT, output->log);
-    g_string_truncate(out, 0);
+    g_autoptr(GString) out = g_string_new(NULL);
+    if (sweep->job.options->format != FORMAT_TEXT) {
+        g_autofree char *section = diagnosis_section(first->diagnosis, first->order.path);
+        print_text(g_string_assign(out, section), FORMAT_TEXT, output->log);
+        g_string_truncate(out, 0);
+    }
     switch (sweep->job.options->format) {
     case FORMAT_TEXT:
-        ci_add_summary(output->ci, &sweep->summary, output->is_verbose, out);
+        add_text(sweep, output, first, out);
         break;
     case FORMAT_JSON:
         json_object(out, NULL);
@@ -215,11 +231,7 @@ static int run_sweep(struct sweep *sweep, struct sweep_output *output)
     write_for_ci(&sweep->summary, output);
     double elapsed = campaign_seconds(&sweep->campaign);
     struct follow_up first = diagnose_first(sweep, output);
-    if (output->is_brief && first.diagnosis != NULL) {
-        print_screen(sweep, &first, output->early_lines);
-    } else {
-        print_summary(sweep, output, &first);
-    }
+    print_summary(sweep, output, &first);
     follow_up_clear(&first);
     print_end(sweep, elapsed);
     interrupt_may_end("zksim: interrupted; some failures in --output lack a history or a shrunk scenario\n");
@@ -274,7 +286,8 @@ static void tell_release(const struct scenario *scenario, const struct run_optio
 }
 
 /* A scenario with a mistake is refused before anything runs. */
-static bool check_scenarios(const struct sweep *sweep, const struct run_options *options, GError **error)
+static bool check_scenarios(const struct sweep *sweep, const struct run_options *options, bool *has_real_code,
+                            GError **error)
 {
     g_autoptr(GString) release = g_string_new(NULL);
     for (uint32_t i = 0; i < sweep->job.scenario_count; i++) {
@@ -290,6 +303,7 @@ static bool check_scenarios(const struct sweep *sweep, const struct run_options 
             saved_tell(scenario->name, simulation_of_scenario(scenario));
             warn_of_seeds(&sweep->campaign.seeds, scenario, sweep->job.scenarios[i]);
             tell_release(scenario, options, release);
+            *has_real_code |= attempt_is_external(scenario, options);
             g_autofree char *overruled = apache_servers_overruled(scenario, &options->settings);
             if (overruled != NULL) {
                 g_printerr("zksim: %s: %s\n", sweep->job.scenarios[i], overruled);
@@ -318,7 +332,7 @@ static bool check_texts(struct sweep *sweep, struct sweep_output *output, struct
         !output_check(output->junit_path, OUTPUT_JUNIT, error) ||
         !seeds_parse_campaign(texts->seeds, texts->time, texts->shard, &sweep->campaign, error) ||
         !jobs_parse(texts->jobs, POOL_JOBS_MAX, &sweep->campaign.jobs, error) ||
-        !check_scenarios(sweep, options, error) || !output_folder_make(output->folder, error) ||
+        !check_scenarios(sweep, options, &output->has_real_code, error) || !output_folder_make(output->folder, error) ||
         (output->folder != NULL && !failures_check(output->folder, &sweep->job, error))) {
         return false;
     }

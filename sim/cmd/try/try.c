@@ -10,6 +10,7 @@
 #include "sim/cmd/cli/limit_options.h"
 #include "sim/cmd/cli/seeds.h"
 #include "sim/cmd/failures/follow_up.h"
+#include "sim/cmd/render/results.h"
 #include "sim/cmd/try/try_report.h"
 #include "sim/host/budget.h"
 #include "sim/host/interrupt.h"
@@ -63,23 +64,7 @@ static void show_shrinking(const struct plan *smallest, uint64_t tries)
                       COUNTED(tries, "run"));
 }
 
-/* `lines` is how many a terminal has shown already. */
-static void add_story(GString *out, const struct follow_up *found, bool is_verbose, int lines)
-{
-    if (is_verbose || diagnosis_violation(found->record, found->diagnosis) == NULL) {
-        story_add(g_string_append_c(out, '\n'), found->record, found->repeat, found->diagnosis);
-        return;
-    }
-    bool is_brief = command_is_brief(is_verbose);
-    screen_add(out,
-               &(struct screen){found->record, .diagnosis = found->diagnosis, .next = is_brief ? found->repeat : NULL,
-                                .has_picture = is_brief, .other_lines = lines, .purpose = "to see it again"});
-    if (!is_brief && found->repeat != NULL) {
-        g_string_append_printf(out, "\nTo reproduce it:\n  %s\n", found->repeat);
-    }
-}
-
-/* A failure that cannot be shrunk is told as it was found. */
+/* A failure that cannot be shrunk is told as it was found.  `lines` is how many the screen has already. */
 static bool tell_failure(const struct try_trial *trial, const struct try_note *finding, enum effort effort,
                          bool is_verbose, int lines, GError **error)
 {
@@ -109,10 +94,23 @@ static bool tell_failure(const struct try_trial *trial, const struct try_note *f
         if (!found.shrunk.out_of_time) { /* these runs would be as slow */
             follow_up_test_causes(&found, NULL, true);
         }
-        add_story(story, &found, is_verbose, lines + 3); /* with the announcement, the size and the page */
+        if (diagnosis_violation(found.record, found.diagnosis) == NULL) {
+            story_add(g_string_append_c(story, '\n'), found.record, found.repeat, found.diagnosis);
+        }
+        lines += 3; /* the announcement, the size and the page */
+        screen_add(story, &(struct screen){found.record, NULL, found.diagnosis, found.repeat, lines,
+                                           .purpose = "to see it again"});
         ok = follow_up_write(&found, trial->page, error);
-        const char *label = command_is_brief(is_verbose) ? "Its HTML report is " : "Its page is "; /* for scripts */
-        g_string_append_printf(story, "%s%s%s\n", ok ? label : "", trial->page, ok ? "" : " is missing");
+        g_string_append_printf(story, ok ? "Its HTML report is %s\n" : "%s is missing\n", trial->page);
+        if (!command_is_brief(is_verbose)) {
+            report_violations(story, found.record);
+            if (found.repeat != NULL) {
+                g_string_append_printf(story, "\nTo reproduce it:\n  %s\n", found.repeat);
+            }
+            if (ok) {
+                g_string_append_printf(story, "Its page is %s\n", trial->page);
+            }
+        }
         command_print_as(FORMAT_TEXT, story->str);
     }
     follow_up_clear(&found);
@@ -121,12 +119,12 @@ static bool tell_failure(const struct try_trial *trial, const struct try_note *f
 
 /* ---- the answer ---- */
 
-static void add_brief_coverage(const struct try_trial *trial, GString *out)
+static void add_coverage(const struct try_trial *trial, GString *out)
 {
     g_autoptr(GString) result = g_string_new(NULL);
     sweep_rules_drop_notes(trial->sweep.summary.rules);
     sweep_summary_result(&trial->sweep.summary, result);
-    try_report_brief_coverage(&trial->plan, &trial->calm, &trial->notes, result->str, out);
+    try_report_coverage(&trial->plan, &trial->calm, &trial->notes, result->str, out);
     const char *text = g_strchug(result->str);
     if (outcome_status(&trial->outcome) == STATUS_AS_EXPECTED) { /* the headline says what the first line does */
         g_string_append(out, text + strcspn(text, "\n") + 1);
@@ -143,18 +141,13 @@ static void add_headline(const struct try_trial *trial, const char *passed, GStr
     g_string_append_printf(out, "%s\n", shown);
 }
 
-/* Returns how many lines it takes on a terminal. */
-static int print_summary(const struct try_trial *trial, bool is_verbose)
+static void add_details(const struct try_trial *trial, bool is_verbose, GString *out)
 {
-    g_autoptr(GString) out = g_string_new(NULL);
-    const struct try_note *worst = try_worst_finding(&trial->notes);
     if (is_verbose) {
-        sweep_summary_table(&trial->sweep.summary, false, g_string_append_c(out, '\n'));
+        sweep_summary_table(&trial->sweep.summary, false, out);
     }
-    if (trial->stage == TRY_CHAOS && command_is_brief(is_verbose)) {
-        add_brief_coverage(trial, out);
-    } else if (trial->stage == TRY_CHAOS) {
-        try_report_coverage(&trial->plan, &trial->calm, &trial->notes, out);
+    if (trial->stage == TRY_CHAOS) {
+        try_report_details(&trial->calm, &trial->notes, out);
         if (trial->search.levels != NULL && trial->search.levels->len > 2) {
             struct point_level pairs = g_array_index(trial->search.levels, struct point_level, 2);
             g_string_append_printf(
@@ -164,8 +157,20 @@ static int print_summary(const struct try_trial *trial, bool is_verbose)
         g_string_append_printf(
             out, "\nAfter %s without faults%s:", COUNTED(trial->notes.runs - trial->sweep.summary.runs, "run"),
             try_has_faults(trial->plan.order) ? " or with fault points, under chaos" : ", with more seeds");
-        sweep_rules_drop_notes(trial->sweep.summary.rules);
         sweep_summary_counts(&trial->sweep.summary, out);
+    }
+    try_report_findings(&trial->notes, trial->options, false, out);
+}
+
+/* Returns how many lines it takes on the screen.  Its details do not wait for the story, as whoever interrupts the
+ * shrinking would lose them. */
+static int print_summary(const struct try_trial *trial, bool is_verbose)
+{
+    g_autoptr(GString) out = g_string_new(NULL);
+    g_autoptr(GString) details = g_string_new(NULL);
+    const struct try_note *worst = try_worst_finding(&trial->notes);
+    if (trial->stage == TRY_CHAOS) {
+        add_coverage(trial, out);
     } else if (trial->stage == TRY_CALM && worst != NULL) {
         try_report_hint(&trial->plan, &trial->notes, out);
     } else {
@@ -174,14 +179,19 @@ static int print_summary(const struct try_trial *trial, bool is_verbose)
     point_search_print_unfinished(&trial->search, out);
     try_report_lacks(&trial->notes, out);
     try_report_polling(&trial->notes, out);
-    try_report_findings(&trial->notes, trial->options, command_is_brief(is_verbose) && interrupt_came() == 0, out);
+    try_report_findings(&trial->notes, trial->options, interrupt_came() == 0, out);
+    int lines = terminal_lines(out->str);
+    if (!command_is_brief(is_verbose)) {
+        add_details(trial, is_verbose, details);
+        screen_add_untold(out, details->str);
+    }
     if (trial->stage == TRY_CHAOS && worst == NULL) {
         g_autofree char *passed =
             g_strdup_printf("as expected: nothing failed in %s", COUNTED(trial->notes.runs, "run"));
-        add_headline(trial, passed, g_string_append_c(out, '\n'));
+        add_headline(trial, passed, g_string_append(out, g_str_has_suffix(out->str, "\n\n") ? "" : "\n"));
     }
     command_print_as(FORMAT_TEXT, out->str);
-    return terminal_lines(out->str);
+    return lines;
 }
 
 static int run_and_tell(struct try_trial *trial, enum effort effort, bool is_verbose)

@@ -68,11 +68,11 @@ void try_report_hint(const struct try_plan *plan, const struct try_notes *notes,
     }
 }
 
-void try_report_findings(const struct try_notes *notes, const struct run_options *options, bool is_brief, GString *out)
+void try_report_findings(const struct try_notes *notes, const struct run_options *options, bool has_story, GString *out)
 {
     g_autoptr(GPtrArray) ranked = try_ranked_findings(notes);
     const struct try_note *only = ranked->len == 1 ? ranked->pdata[0] : NULL;
-    bool has_story = is_brief && only != NULL && only->has_run && *only->name != '\0';
+    has_story = has_story && only != NULL && only->has_run && *only->name != '\0';
     g_string_append(out, has_story          ? ""
                          : ranked->len > 1  ? "\nThe findings, the worst first:\n"
                          : ranked->len == 1 ? "\nThe finding:\n"
@@ -242,17 +242,14 @@ static void add_limits(const struct try_plan *plan, const struct try_notes *note
     }
 }
 
-void try_report_coverage(const struct try_plan *plan, const struct try_notes *calm, const struct try_notes *notes,
-                         GString *out)
+void try_report_details(const struct try_notes *calm, const struct try_notes *notes, GString *out)
 {
     add_checks(notes, out);
-    add_idle_checks(notes, out);
     add_ends(calm, notes, g_string_append_c(out, '\n'));
-    add_limits(plan, notes, "", out);
 }
 
-void try_report_brief_coverage(const struct try_plan *plan, const struct try_notes *calm, const struct try_notes *notes,
-                               const char *told, GString *out)
+void try_report_coverage(const struct try_plan *plan, const struct try_notes *calm, const struct try_notes *notes,
+                         const char *told, GString *out)
 {
     add_names_of_checks(notes, out);
     add_idle_checks(notes, out);

@@ -8,16 +8,19 @@
 void try_report_hint(const struct try_plan *plan, const struct try_notes *notes, GString *out);
 
 void try_report_polling(const struct try_notes *notes, GString *out);
-void try_report_findings(const struct try_notes *notes, const struct run_options *options, bool is_brief, GString *out);
 
-/* What was checked of the program and what was not.  `notes` include the runs without faults. */
-void try_report_coverage(const struct try_plan *plan, const struct try_notes *calm, const struct try_notes *notes,
+/* If a story follows, a single finding takes one line. */
+void try_report_findings(const struct try_notes *notes, const struct run_options *options, bool has_story,
                          GString *out);
 
-void try_report_lacks(const struct try_notes *notes, GString *out);
+/* What was checked of the program and what was not, without the notes that `told` has already.  `notes` include the
+ * runs without faults. */
+void try_report_coverage(const struct try_plan *plan, const struct try_notes *calm, const struct try_notes *notes,
+                         const char *told, GString *out);
 
-/* The coverage for a terminal, without the notes that `told` has already. */
-void try_report_brief_coverage(const struct try_plan *plan, const struct try_notes *calm, const struct try_notes *notes,
-                               const char *told, GString *out);
+/* The table of those checks, and how the instances ended. */
+void try_report_details(const struct try_notes *calm, const struct try_notes *notes, GString *out);
+
+void try_report_lacks(const struct try_notes *notes, GString *out);
 
 #endif

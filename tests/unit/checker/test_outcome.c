@@ -88,21 +88,7 @@ static void shards_equal_the_whole(void)
     }
 }
 
-static void a_brief_headline_counts_the_violations_in_a_row(void)
-{
-    struct check_outcome outcome = {0};
-    outcome_violated(&outcome, "a");
-    outcome_fail(&outcome, "missed b");
-    outcome_violated(&outcome, "c");
-    outcome_violated(&outcome, "d");
-    outcome_gap(&outcome, GAP_UNKNOWN, STATUS_BROKEN, "unknown e");
-    g_autofree char *headline = outcome_brief_headline(&outcome, "bad");
-    CHECK_TEXT(headline, "bad: violated a, missed b, 2 violations, unknown e");
-    outcome_clear(&outcome);
-}
-
 static const struct test_case cases[] = {
-    {"a brief headline counts the violations in a row", a_brief_headline_counts_the_violations_in_a_row},
     {"only what was checked passes, and the headline names each gap", headlines},
     {"a part that checked nothing is a gap of the sum", a_silent_gap_survives},
     {"sums keep every gap, in any order and through JSON", shards_equal_the_whole},

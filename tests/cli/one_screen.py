@@ -1,0 +1,102 @@
+#!/usr/bin/python3
+"""tests/cli/one_screen.py ZKSIM: a pipe gets each line that a terminal gets, in the same order, and the details."""
+import os
+import re
+import sys
+from pathlib import Path
+
+sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
+from harness import TOP, ZKSIM, check, run_tests
+from programs import FOLDER, call, has, write
+from terminal import run_on_terminal
+
+LOSS = "servers 1\nclients 1\nset forceSync no\nworkload sequential rate=20/s\nat 2s kill all\n" \
+       "at 2100ms restart all\nrun for 5s\nexpect all guarantees\n"
+(FOLDER / "loss.scn").write_text(LOSS)
+AHEAD = Path(TOP, "scenarios/explore/session-read-ahead.scn").read_text()
+# These count the time of the machine, or show progress.
+TIMED = re.compile(r".* per second\n|\r.*?\x1b\[K|\d+(?= CPU s)|(?<=guard FAILED in )\d+|(?<=guard passed in )\d+")
+
+
+def both(*words):
+    """Returns what the pipe has got.  The terminal has no width, so that it wraps nothing."""
+    status, shown = run_on_terminal([ZKSIM, *words], FOLDER, columns=0, NO_COLOR="1")
+    screen, pipe = (TIMED.sub("", text) for text in (shown, call(status, *words)))
+    rest = iter(pipe.splitlines())
+    for line in screen.splitlines():
+        check(line in rest, f"{words}: the pipe lacks '{line}' at its place:\n{screen}\n{pipe}")
+    check(len(pipe) > len(screen), pipe)
+    return pipe
+
+
+def in_order(text, *parts):
+    check(re.search(".*".join(map(re.escape, parts)), text, re.DOTALL), f"{parts} are not in:\n{text}")
+
+
+def test_the_library():
+    library = Path(TOP, "scenarios")
+    paths = [path for folder in (".", "recipes", "incidents") for path in sorted(library.glob(f"{folder}/*.scn"))
+             if re.search(r"(?m)^expect +violated", path.read_text())]
+    check(len(paths) >= 40, paths)
+    for path in paths[:40]:
+        text = both("run", str(path))
+        in_order(text, "\nexpectation ", " is violated:\n", "\nNext", "\nguarantee  ", "\ndigest ")
+        told = re.search(r"(?m)^.* is violated:\n", text)[0]
+        check(text.count(f"\n{told}") == 1, text)
+
+
+def test_the_order_of_a_run():
+    text = both("run", "loss.scn", "--diagnosis=quick", "--history=loss.db")
+    in_order(text, "all guarantees  MISSED", " is violated:\n", "   seconds  ", "\nCause: ", "\nRemedy: ", "\nNext",
+             "\nThe whole evidence for ", "\nguarantee  ", "\nNOT as expected: violated ", "\ndigest ")
+    check(text.count("as expected") == 1, text)
+    has(both("check", "loss.db"), "   seconds  ")
+
+
+def test_a_pass():
+    has(both("run", "questions/change-while-disconnected"), "\nguarantee  ")
+    both("sweep", "loss.scn", "--set=forceSync=yes", "--seeds=1", "-j1")
+    both("explore", "explore/counter")
+
+
+def test_sweep():
+    in_order(both("sweep", "loss.scn", "--seeds=1..2", "-j1"), "FAILED loss.scn seed 2", "all guarantees  MISSED",
+             " is violated:\n", "   seconds  ", "\nNext", " different failure", "\nguarantee  ", "2 not as expected")
+
+
+def test_explore_and_replay():
+    (FOLDER / "ahead.scn").write_text(re.sub(r"(?m)^expect .*", "expect all guarantees", AHEAD))
+    text = both("explore", "ahead.scn", "-o", "found.schedule")
+    in_order(text, "\nexpectation ", " is violated:\n", "   seconds  ", "The path has no fault", "\nNext",
+             " unknown  ", "\nNOT AS EXPECTED: ")
+    check(text.count("the search stopped at the first violation") == 1, text)
+    has(both("replay", "found.schedule"), "   seconds  ")
+    has(call(0, "explore", "explore/lock-naive"), "The path has these faults: reset")
+
+
+def test_explore_names_what_was_asked_for():
+    (FOLDER / "asked.scn").write_text(Path(TOP, "scenarios/explore/counter.scn").read_text() + "expect atomic-multi\n")
+    names = "fifo-client-order,read-your-writes,total-order,integrity,session-uniqueness,agreement"
+    for words, line in ((["asked.scn"], r"guarantees hold: .* atomic-multi and \d+ more"),
+                        (["asked.scn", "--states=5"], "asked for, but unknown: .*atomic-multi"),
+                        (["explore/counter", "--guarantee", names],
+                         r"guarantees hold: .* session-uniqueness(.|\n)*asked for, but not checked: agreement")):
+        shown = run_on_terminal([ZKSIM, "explore", *words], FOLDER, columns=0, NO_COLOR="1")[1]
+        check(re.search(line, shown), shown)
+
+
+def test_real_code():
+    write("zk.set('/', b'')", "quiet from 3s", seconds=5)
+    in_order(both("explore", "app.scn", "--lost-answers=1", "-j1", "--diagnosis=quick"), "no-crash is violated:\n",
+             "lose-answer on app-1", "\nNext", "\nguarantee  ", "\ndigest ")
+    write("assert False, 'on purpose'")
+    in_order(both("try", "app.py", "--copies=1", "--seeds=1", "-j1"), "no-crash is violated:\n", "\nNext",
+             "\nTo reproduce it:", "\nIts page is ")
+
+
+def test_guard():
+    in_order(both("guard", "loss.scn", "-j1", "--output=found"), "BROKE: ", " is violated:\n", "   seconds  ",
+             "\nNext", "\nrepeat it: ", "\nguard FAILED")
+
+
+run_tests(globals())
