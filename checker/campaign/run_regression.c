@@ -93,8 +93,8 @@ static bool try_seed(const struct seed_run *run, uint64_t seed, struct seed_resu
 {
     const struct run_options *options = run->options;
     const struct scenario *saved = run->order->scenario;
-    g_autoptr(owned_scenario) scenario =
-        scenario_parse(saved->origin, saved->text, strlen(saved->text), seed, run_vocabulary(), error);
+    g_autoptr(owned_scenario) scenario = scenario_parse(saved->origin, scenario_text(saved),
+                                                        strlen(scenario_text(saved)), seed, run_vocabulary(), error);
     if (scenario == NULL) {
         return false;
     }

@@ -1,11 +1,11 @@
 #include "checker/debug/course.h"
 
-#include "checker/debug/edits.h"
 #include "checker/expect/calm_run.h"
 #include "checker/runs/recorded.h"
 #include "checker/runs/run_options.h"
 #include "checker/runs/saved.h"
 #include "sim/host/status.h"
+#include "sim/scenario/statement_parts.h"
 #include "sim/schedules/replay.h"
 #include "sim/time/jar_properties.h"
 #include "sim/time/setting_spelling.h"
@@ -101,47 +101,53 @@ void course_close(struct course *course)
     g_free(course->name);
 }
 
-/* Does to a text what scenario_remove_flaws() does to a scenario. */
-static GString *text_without_flaws(const char *text)
+/* Does to the text what scenario_remove_flaws() does to a scenario.  Returns false if that would remove a choice. */
+static bool remove_flaws(struct scenario_editor *editor, struct statements *all)
 {
-    const GRegexCompileFlags flags = G_REGEX_MULTILINE | G_REGEX_RAW;
-    if (!g_regex_match_simple("^\\h*flaw\\h", text, flags, 0)) {
-        return g_string_new(text);
+    bool has_flaw = statements_have(all, STATEMENT_FLAW), expected_harm = false, has_choice = false;
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        bool is_expect = line.kind == STATEMENT_EXPECT, is_harm = is_expect && line_accept(&line, "violated");
+        if (has_flaw && (line.kind == STATEMENT_FLAW || is_harm || (is_expect && line_accept(&line, "observed")))) {
+            editor_comment_out(editor, line.number);
+            expected_harm |= is_harm;
+        }
+        has_choice |= (is_expect || line.kind == STATEMENT_FLAW) && statement_has_choice(&line);
     }
-    g_autoptr(GRegex) lines = g_regex_new("^\\h*(flaw|expect\\h+(violated|observed))\\h", flags, 0, NULL);
-    g_autofree char *rest = g_regex_replace(lines, text, -1, 0, EDIT_REMOVED "\\0", 0, NULL);
-    bool expected_harm = g_regex_match_simple("^\\h*expect\\h+violated\\h", text, flags, 0);
-    return g_string_append(g_string_new(rest), expected_harm ? "\nexpect all guarantees\n" : "");
+    editor_add(editor, "%s", expected_harm ? "expect all guarantees" : "");
+    return !has_choice;
 }
 
-/* A line with a choice stays.  The text then sets the name twice, and does not parse. */
-static void write_setting(GString *text, enum setting setting, const char *name, const char *value)
+/* A line that the seed draws stays.  The text then sets the name twice, and does not parse. */
+static void write_setting(struct scenario_editor *editor, struct statements *all, enum setting setting, char **pair)
 {
     if (setting == SETTING_PROPERTY) {
-        g_autofree char *line = jar_property_line(value);
-        g_string_append_printf(text, "\n%s\n", line);
+        g_autofree char *line = jar_property_line(pair[1]);
+        editor_add(editor, "%s", line);
         return;
     }
-    g_autofree char *pattern = g_strdup_printf("^\\h*(set\\h+)?(\\Q%s\\E|\\Q%s\\E)\\h+(?!\\S*\\.\\.)\\S+\\h*(#|$)",
-                                               name, setting_info(setting)->name);
-    g_autoptr(GRegex) overruled = g_regex_new(pattern, G_REGEX_MULTILINE | G_REGEX_RAW, 0, NULL);
-    g_autofree char *rest = g_regex_replace(overruled, text->str, -1, 0, EDIT_REMOVED "\\0", 0, NULL);
-    g_string_printf(text, "%s\nset %s %s\n", g_strchomp(rest), name, value);
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        enum setting given;
+        if (statement_setting(&line, &given) && given == setting && line.kind != STATEMENT_DATAGRAMS &&
+            !statement_is_drawn(&line)) {
+            editor_comment_out(editor, line.number);
+        }
+    }
+    editor_add(editor, "set %s %s", pair[0], pair[1]);
 }
 
 /* The flaws and settings of the user's own protocol are in the text already. */
-static void add_lines(GString *text, const struct run_options *options)
+static void add_lines(struct scenario_editor *editor, struct statements *all, const struct run_options *options)
 {
     for (enum flaw flaw = 0; flaw < FLAW_COUNT; flaw++) {
         if (flaw_is_on(&options->flaws, flaw)) {
-            g_string_append_printf(text, "\nflaw %s\n", flaw_info(flaw)->name);
+            editor_add(editor, "flaw %s", flaw_info(flaw)->name);
         }
     }
     for (char **pair = options->set_pairs; pair != NULL && *pair != NULL; pair++) {
         g_auto(GStrv) parts = g_strsplit(*pair, "=", 2);
         enum setting setting;
         if (setting_find_spelled(parts[0], &setting) && options->settings.given[setting]) {
-            write_setting(text, setting, parts[0], parts[1]);
+            write_setting(editor, all, setting, parts);
         }
     }
 }
@@ -149,20 +155,18 @@ static void add_lines(GString *text, const struct run_options *options)
 void course_write_options(struct course *course)
 {
     struct run_options *options = course->options, rest = *options;
-    const char *old = course->scenario->text;
-    /* A removed choice would change what the later ones draw, and the path of a jar may be relative. */
-    bool removes_choice = options->without_flaws &&
-                          g_regex_match_simple("^\\h*(flaw|expect).*choose", old, G_REGEX_MULTILINE | G_REGEX_RAW, 0);
-    if (removes_choice || options->settings.given[SETTING_APACHE] ||
+    if (options->settings.given[SETTING_APACHE] || /* the path of a jar may be relative */
         (!options->without_flaws && options->flaw_names == NULL && options->set_pairs == NULL)) {
         return;
     }
-    g_autoptr(GString) text = options->without_flaws ? text_without_flaws(old) : g_string_new(old);
-    add_lines(text, options);
+    struct scenario_editor *editor = editor_new(scenario_text(course->scenario));
+    bool keeps_draws = !options->without_flaws || remove_flaws(editor, course->scenario->statements);
+    add_lines(editor, course->scenario->statements, options);
+    g_autofree char *text = editor_finish(editor);
     const struct simulation_options given = run_simulation_options(options, course->seed, RECORD_OPS);
     /* No line takes its bugs from a release. */
     rest.without_flaws = options->without_flaws && simulation_releases(course->scenario, &given) != 0;
-    if (rest.without_flaws && options->flaw_names != NULL) {
+    if (!keeps_draws || (rest.without_flaws && options->flaw_names != NULL)) {
         return;
     }
     rest.flaw_names = rest.set_pairs = NULL;
@@ -171,7 +175,7 @@ void course_write_options(struct course *course)
     struct course plain = *course;
     plain.options = &rest;
     g_autoptr(GError) error = NULL;
-    struct scenario *written = course_parse(&plain, text->str, &error);
+    struct scenario *written = course_parse(&plain, text, &error);
     if (written != NULL) {
         scenario_free(course->scenario);
         course->scenario = written;

@@ -4,7 +4,9 @@
 #include "protocol/tree/path.h"
 #include "sim/scenario/program_line.h"
 #include "sim/text/json_read.h"
+#include "sim/words/data_comments.h"
 #include "sim/words/printable.h"
+#include "sim/words/scenario_editor.h"
 #include "sim/world/clock.h"
 
 #define NS_PER_US 1000
@@ -83,7 +85,7 @@ bool edit_applies(const struct edit_kind *kind, const struct edit_node *node)
 struct editor {
     const GArray *nodes;
     struct edited *edited;
-    GPtrArray *lines;
+    struct scenario_editor *lines;
     int64_t last_ns; /* the end of the latest edit */
     GError **error;
     guint chaos_line, finale_line; /* `quorum ... unless finale` cannot stand without `chaos`; 0: there is none */
@@ -197,13 +199,6 @@ static bool add_request(struct editor *editor, struct bytes json, const struct e
     return true;
 }
 
-static void comment_out(GPtrArray *lines, uint64_t number)
-{
-    ensure(number >= 1 && number <= lines->len);
-    g_autofree char *line = lines->pdata[number - 1];
-    lines->pdata[number - 1] = g_strconcat(EDIT_REMOVED, line, NULL);
-}
-
 static bool remove_line(const struct editor *editor, uint64_t number)
 {
     GArray *removable = editor->edited->removable, *edits = editor->edited->edits;
@@ -215,9 +210,9 @@ static bool remove_line(const struct editor *editor, uint64_t number)
         return refuse(editor, "that line has no fault to remove");
     }
     g_array_remove_index(removable, at);
-    comment_out(editor->lines, number);
+    editor_comment_out(editor->lines, (uint32_t)number);
     if (number == editor->chaos_line && editor->finale_line != 0) {
-        comment_out(editor->lines, editor->finale_line);
+        editor_comment_out(editor->lines, editor->finale_line);
     }
     for (guint i = edits->len; i-- > 0;) {
         if (g_array_index(edits, struct edit, i).line == number) {
@@ -239,7 +234,7 @@ static bool apply_edit(struct editor *editor, struct bytes json)
         }
         return true;
     }
-    struct edit edit = {.line = editor->lines->len + 1};
+    struct edit edit = {.line = editor_line_count(editor->lines) + 1};
     for (size_t i = 0; i < ARRAY_LENGTH(kinds); i++) {
         edit.kind = strcmp(name, kinds[i].name) == 0 ? &kinds[i] : edit.kind;
     }
@@ -248,10 +243,10 @@ static bool apply_edit(struct editor *editor, struct bytes json)
         return refuse(editor, edit.kind == NULL ? "unknown kind of change" : "the time is missing or out of range");
     }
     edit.time_ns = time_us * NS_PER_US;
-    GString *line = g_string_new("then at");
+    g_autoptr(GString) line = g_string_new("then at");
     add_time(line, edit.time_ns);
     bool ok = (edit.kind->subject == EDIT_CLIENT ? add_request : add_fault)(editor, json, &edit, line);
-    g_ptr_array_add(editor->lines, g_string_free(line, FALSE));
+    editor_add(editor->lines, "%s", line->str);
     g_array_append_val(editor->edited->edits, edit);
     g_array_append_val(editor->edited->removable, edit.line);
     return ok;
@@ -275,30 +270,26 @@ static void lengthen(const struct editor *editor, const struct scenario *scenari
     timeout_ns = MAX(timeout_ns, options == NULL ? 0 : longest_timeout(&options->settings));
     int64_t end_ns = MIN(((editor->last_ns + 2 * timeout_ns) / SECOND + 1) * SECOND, SCENARIO_TIME_NS_MAX);
     if (editor->edited->edits->len > 0 && end_ns > scenario->run_for_ns) {
-        GString *line = g_string_new("then run for");
+        g_autoptr(GString) line = g_string_new("then run for");
         add_time(line, end_ns);
-        g_ptr_array_add(editor->lines, g_string_free(line, FALSE));
+        editor_add(editor->lines, "%s", line->str);
     }
 }
 
 static void take_lines(struct editor *editor, const struct scenario *scenario)
 {
-    g_autofree char *text = g_strchomp(g_strdup(scenario->text));
-    g_autofree char **lines = g_strsplit_set(text, "\n", -1);
-    for (char **line = lines; *line != NULL; line++) {
-        g_ptr_array_add(editor->lines, *line);
-    }
-    editor->edited->own_lines = editor->lines->len;
-    for (guint i = 0; i < scenario->lines->len; i++) {
-        const struct parsed_line *line = &g_array_index(scenario->lines, struct parsed_line, i);
-        if (line->duty == DUTY_CHAOS) {
-            editor->chaos_line = line->number;
-        } else if (line->duty == DUTY_QUORUM && strstr(lines[line->number - 1], "unless") != NULL) {
-            editor->finale_line = line->number;
+    g_autofree char *text = g_strchomp(g_strdup(scenario_text(scenario)));
+    editor->lines = editor_new(text);
+    editor->edited->own_lines = editor_line_count(editor->lines);
+    for (struct scenario_line line = {0}; statements_next(scenario->statements, STATEMENT_ANY, &line);) {
+        enum duty duty = statement_info(line.kind)->duty;
+        if (duty == DUTY_CHAOS) {
+            editor->chaos_line = line.number;
+        } else if (duty == DUTY_QUORUM && scenario->quorum_unless_finale) {
+            editor->finale_line = line.number;
         }
-        bool is_request = line->duty == DUTY_SCRIPT && g_str_has_prefix(lines[line->number - 1], "then");
-        if (is_request || line->duty == DUTY_FAULT || line->duty == DUTY_POINT || line->duty == DUTY_CHAOS) {
-            g_array_append_val(editor->edited->removable, line->number);
+        if (line.kind == STATEMENT_THEN_CLIENT || duty == DUTY_FAULT || duty == DUTY_POINT || duty == DUTY_CHAOS) {
+            g_array_append_val(editor->edited->removable, line.number);
         }
     }
 }
@@ -307,7 +298,6 @@ struct edited *edits_apply(const struct scenario *scenario, const struct run_opt
                            const GString *request, GError **error)
 {
     g_autoptr(GString) buffer = g_string_new(NULL);
-    g_autoptr(GPtrArray) lines = g_ptr_array_new_with_free_func(g_free);
     struct bytes json = json_parse(request->str, request->len, buffer), list = json_member(json, "edits");
     struct edited *edited = g_new(struct edited, 1);
     int64_t time_us;
@@ -316,21 +306,18 @@ struct edited *edits_apply(const struct scenario *scenario, const struct run_opt
         .edits = g_array_new(FALSE, FALSE, sizeof(struct edit)),
         .removable = g_array_new(FALSE, FALSE, sizeof(guint)),
         .time_ns = read_between(json_member(json, "time"), 0, TIME_US_MAX, &time_us) ? time_us * NS_PER_US : -1};
-    struct editor editor = {nodes, edited, lines, .error = error};
+    struct editor editor = {nodes, edited, .error = error};
     take_lines(&editor, scenario);
     bool ok = json_is_array(list) || refuse(&editor, "expected JSON with a list of edits");
     for (struct json_item item = {0}; ok && json_next(list, &item);) {
         ok = item.index < EDITS_MAX ? apply_edit(&editor, item.value)
                                     : refuse(&editor, "more than 200 changes; save the scenario, and open that");
     }
-    if (!ok) {
-        edited_free(edited);
-        return NULL;
-    }
     lengthen(&editor, scenario, options);
-    g_ptr_array_add(lines, g_strdup(""));
-    g_ptr_array_add(lines, NULL);
-    edited->text = g_strjoinv("\n", (char **)lines->pdata);
+    edited->text = editor_finish(editor.lines);
+    if (!ok) {
+        g_clear_pointer(&edited, edited_free);
+    }
     return edited;
 }
 
@@ -349,9 +336,11 @@ char *edits_saved_text(const struct scenario *scenario, uint64_t seed, const cha
 {
     g_autofree char *absolute = scenario_plugins_text(scenario);
     g_autofree char *comment = printable_line(command);
-    g_autoptr(GRegex) seeds = g_regex_new("^[ \t]*seeds[ \t].*\n", G_REGEX_MULTILINE | G_REGEX_RAW, 0, NULL);
-    g_autofree char *text = g_regex_replace_literal(seeds, absolute, -1, 0, "", 0, NULL);
-    return g_strdup_printf("# %s\n# The title, comments and 'expect' lines are the original's, and may no longer fit.\n"
-                           "seeds    %" G_GUINT64_FORMAT "\n%s",
-                           comment, seed, text);
+    struct scenario_editor *editor = editor_new(absolute);
+    for (struct scenario_line line = {0}; statements_next(scenario->statements, STATEMENT_SEEDS, &line);) {
+        editor_replace(editor, line.number, NULL);
+    }
+    g_autofree char *text = editor_finish(editor);
+    return g_strdup_printf("# %s\n%sand may no longer fit.\nseeds    %" G_GUINT64_FORMAT "\n%s", comment,
+                           comment_mark(COMMENT_SAVED), seed, text);
 }

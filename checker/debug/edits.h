@@ -16,7 +16,6 @@
 #define EDITS_BYTES_MAX 65536U /* of a request */
 #define EDITS_MAX 200U
 #define EDIT_TEXT_MAX 200U /* bytes of a path or a value */
-#define EDIT_REMOVED "# removed: "
 
 /* What `nodes` names. */
 enum edit_subject {

@@ -14,6 +14,7 @@
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
 #include "sim/record/added_requests.h"
+#include "sim/record/statements.h"
 #include "sim/words/inspection.h"
 #include "sim/world/exit_words.h"
 #include "sim/world/fault.h"
@@ -476,7 +477,7 @@ static const struct advice *of_missing_event(const struct finding *finding, cons
 
 static const struct advice *of_line(const struct finding *finding, const struct evidence *first)
 {
-    g_autoptr(GArray) all = expected_all(record_octets(finding->record, finding->record->run.scenario_text));
+    g_autoptr(GArray) all = expected_all(record_statements(finding->record));
     for (guint i = 0; i < all->len; i++) {
         const struct expected *expected = &g_array_index(all, struct expected, i);
         if (!g_str_equal(expected->name, finding->rule)) {

@@ -2,8 +2,8 @@
 
 #include <string.h>
 
+#include "sim/scenario/statement_parts.h"
 #include "sim/time/setting_spelling.h"
-#include "sim/words/rule.h"
 
 #define NAMES_MOST 6U
 
@@ -49,39 +49,17 @@ static void add_flaws_and_settings(GArray *factors, const struct scenario *scena
 }
 
 /* Each seed draws such a setting anew, so its value in this run would misname the counts. */
-static void name_drawn_setting(struct scenario_line *line, void *factors)
+static void name_drawn_setting(const struct scenario_line *line, GArray *factors)
 {
     enum setting setting;
-    const char *given = line->count > 2 ? line->words[2].text : "";
-    bool is_drawn = line->count > 2 && setting_find_spelled(line->words[1].text, &setting) &&
-                    (line_begins_choice(line, 2) || strstr(given, "..") != NULL);
-    line->next = line->count;
-    for (guint i = 0; is_drawn && i < ((GArray *)factors)->len; i++) {
+    bool is_drawn = line->count > 2 && statement_setting(line, &setting) && statement_is_drawn(line);
+    for (guint i = 0; is_drawn && i < factors->len; i++) {
         struct factor *factor = factor_at(factors, i);
         if (factor->kind == FACTOR_SETTING && factor->id == setting) {
-            g_autofree char *value = factor->text, *written = line_text(line, 2);
-            factor->text = g_strdup_printf("%s, written as %s", value, written);
+            g_autofree char *value = factor->text;
+            factor->text = g_strdup_printf("%s, written as %s%s", value, line->words[2].is_chosen ? "choose " : "",
+                                           line->raw + line->words[2].column - 1);
         }
-    }
-}
-
-struct listing {
-    GArray *factors;
-    enum factor_kind kind;
-};
-
-static void add_line(struct scenario_line *line, void *self)
-{
-    const struct listing *listing = self;
-    line->next = line->count;
-    add(listing->factors, (struct factor){listing->kind, line_text(line, 0), .line = line->number});
-}
-
-/* `then at TIME client N: ...`.  The other lines with `then` are faults, or lengthen the run. */
-static void add_request(struct scenario_line *line, void *factors)
-{
-    if (line->count > 3 && g_str_equal(line->words[3].text, "client")) {
-        add_line(line, &(struct listing){factors, FACTOR_LINE});
     }
 }
 
@@ -112,22 +90,20 @@ static gint compare_factors(gconstpointer a, gconstpointer b)
 
 GArray *factors_list(const struct reruns *reruns, const struct simulation_trail *trail, bool has_settings)
 {
-    static const struct {
-        const char *statement;
-        enum factor_kind kind;
-    } lines[] = {{"latency", FACTOR_LINE}, {"weight", FACTOR_LINE}, {"groups", FACTOR_LINE}, {"rarely", FACTOR_LINE},
-                 {"point", FACTOR_LINE},   {"chaos", FACTOR_CHAOS}, {"quorum", FACTOR_CHAOS}};
     GArray *factors = g_array_new(FALSE, FALSE, sizeof(struct factor));
     g_array_set_clear_func(factors, clear_factor);
     if (has_settings) {
         add_flaws_and_settings(factors, reruns->scenario, reruns->options);
-        rule_each_line(bytes_of(reruns->scenario->text), "set", name_drawn_setting, factors);
     }
-    for (size_t i = 0; i < ARRAY_LENGTH(lines); i++) {
-        rule_each_line(bytes_of(reruns->scenario->text), lines[i].statement, add_line,
-                       &(struct listing){factors, lines[i].kind});
+    for (struct scenario_line line = {0}; statements_next(reruns->scenario->statements, STATEMENT_ANY, &line);) {
+        enum statement_cause cause = statement_info(line.kind)->cause;
+        if (line.kind == STATEMENT_SET) {
+            name_drawn_setting(&line, factors);
+        } else if (cause == CAUSE_IS_LINE || cause == CAUSE_IS_CHAOS) {
+            add(factors, (struct factor){cause == CAUSE_IS_LINE ? FACTOR_LINE : FACTOR_CHAOS, statement_written(&line),
+                                         .line = line.number});
+        }
     }
-    rule_each_line(bytes_of(reruns->scenario->text), "then", add_request, factors);
     add_faults(factors, reruns, trail);
     g_array_sort(factors, compare_factors); /* it is stable */
     return factors;

@@ -122,7 +122,7 @@ static int64_t raised_timeout_ns(const struct settings *now, const struct settin
 
 static bool asks_for_earlier_state(const struct reruns *reruns)
 {
-    g_autoptr(GArray) lines = expected_all(bytes_of(reruns->scenario->text));
+    g_autoptr(GArray) lines = expected_all(reruns->scenario->statements);
     for (guint i = 0; i < lines->len; i++) {
         const struct expected *line = &g_array_index(lines, struct expected, i);
         if (g_strcmp0(line->name, reruns->finding->rule) == 0) {

@@ -15,6 +15,7 @@
 #include "sim/host/pool.h"
 #include "sim/host/terminal.h"
 #include "sim/plugin/exec/exec.h"
+#include "sim/words/scenario_editor.h"
 
 /* Starting and checking a run costs about as much as so many of its events. */
 #define START_EVENTS 1000U
@@ -122,23 +123,21 @@ static void move_faults(struct scenario *scenario, uint64_t seed)
 /* A removed line becomes empty, so that the others keep their numbers. */
 static char *changed_text(const char *text, const struct rerun_change *change)
 {
-    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
-    guint count = g_strv_length(lines);
+    struct scenario_editor *editor = editor_new(text);
     for (size_t i = 0; i < CHANGE_LINES_MOST; i++) {
-        ensure(change->removed_lines[i] <= count);
         if (change->removed_lines[i] != 0) {
-            *lines[change->removed_lines[i] - 1] = '\0';
+            editor_replace(editor, change->removed_lines[i], "");
         }
     }
-    g_autofree char *kept = g_strjoinv("\n", lines);
-    return g_strconcat(kept, "\n", change->added_line, "\n", NULL);
+    editor_add(editor, "%s", change->added_line);
+    return editor_finish(editor);
 }
 
 /* Returns NULL if the parser refuses it.  `options` get their part of the change. */
 static struct scenario *changed_scenario(const struct scenario *original, const struct rerun_change *change,
                                          uint64_t seed, struct run_options *options)
 {
-    g_autofree char *text = changed_text(original->text, change);
+    g_autofree char *text = changed_text(scenario_text(original), change);
     struct scenario *scenario = run_parse_scenario(original->origin, text, seed, options, NULL);
     if (scenario == NULL) {
         return NULL;
@@ -167,7 +166,7 @@ static struct scenario *changed_scenario(const struct scenario *original, const 
 int64_t reruns_fault_ns(const struct reruns *reruns, uint32_t line, uint64_t seed)
 {
     g_autoptr(owned_scenario) scenario =
-        run_parse_scenario(reruns->scenario->origin, reruns->scenario->text, seed, reruns->options, NULL);
+        run_parse_scenario(reruns->scenario->origin, scenario_text(reruns->scenario), seed, reruns->options, NULL);
     const struct scenario_fault *fault = scenario == NULL ? NULL : fault_on(scenario, line);
     if (fault == NULL) {
         return 0;
@@ -269,7 +268,7 @@ unsigned reruns_weight(const struct reruns *reruns)
 static uint64_t cost_of(const struct reruns *reruns, uint64_t events, uint64_t octets)
 {
     unsigned weight = reruns_weight(reruns);
-    size_t text = strlen(reruns->scenario->text);
+    size_t text = strlen(scenario_text(reruns->scenario));
     bool is_java = exec_has_java(reruns->scenario->plugins.program);
     return MAX(events * weight, octets / OCTETS_PER_EVENT) +
            (uint64_t)(is_java ? JAVA_START_EVENTS : START_EVENTS) * weight + (text > LONG_TEXT ? text / 4 : 0);

@@ -5,6 +5,7 @@
 #include "checker/passes/programs/recurrence.h"
 #include "checker/runs/run_options.h"
 #include "sim/plugin/plugin_internal.h"
+#include "sim/scenario/statement_parts.h"
 #include "sim/words/printable.h"
 
 #define LENGTH_STEP_NS (60 * (int64_t)NS_PER_SECOND) /* so that runs of similar length share one, as in shrinking */
@@ -13,25 +14,16 @@
 /* Returns a new text. */
 static char *without_faults(const struct scenario *scenario)
 {
-    g_auto(GStrv) lines = g_strsplit(scenario->text, "\n", -1);
-    guint count = g_strv_length(lines);
-    for (guint i = 0; i < scenario->lines->len; i++) {
-        const struct parsed_line *line = &g_array_index(scenario->lines, struct parsed_line, i);
-        bool is_of_faults = line->duty == DUTY_FAULT || line->duty == DUTY_POINT || line->duty == DUTY_CHAOS ||
-                            line->duty == DUTY_QUORUM || line->duty == DUTY_QUIET;
-        if (is_of_faults && line->number - 1 < count) {
-            *lines[line->number - 1] = '\0';
+    struct scenario_editor *editor = editor_new(scenario_text(scenario));
+    for (struct scenario_line line = {0}; statements_next(scenario->statements, STATEMENT_ANY, &line);) {
+        if (statement_is_of_faults(line.kind) || line.kind == STATEMENT_RUN || line.kind == STATEMENT_EXPECT ||
+            line.kind == STATEMENT_SEEDS || line.kind == STATEMENT_TITLE) {
+            editor_replace(editor, line.number, NULL);
         }
     }
-    GString *text = g_string_new(NULL);
-    for (char **line = lines; *line != NULL; line++) {
-        if (!g_regex_match_simple("^\\s*((run|expect|seeds|title)\\s|$)", *line, G_REGEX_RAW, 0)) {
-            g_string_append_printf(text, "%s\n", *line);
-        }
-    }
-    g_string_append_printf(text, "run for %" G_GINT64_FORMAT "s\n",
-                           (scenario->run_for_ns + LENGTH_STEP_NS - 1) / LENGTH_STEP_NS * 60);
-    return g_string_free(text, FALSE);
+    editor_add(editor, "run for %" G_GINT64_FORMAT "s",
+               (scenario->run_for_ns + LENGTH_STEP_NS - 1) / LENGTH_STEP_NS * 60);
+    return editor_finish(editor);
 }
 
 /* What one run has shown. */
@@ -85,8 +77,11 @@ static const struct lesson *learn(const struct scenario *calm, const struct simu
 static uint64_t usual_seed(const struct scenario *scenario, const struct simulation_options *options)
 {
     g_autofree char *text = without_faults(scenario);
-    bool is_drawn =
-        g_regex_match_simple("^[^#\\n]*(\\bchoose\\b|\\w\\.\\.\\d)", text, G_REGEX_RAW | G_REGEX_MULTILINE, 0);
+    g_autoptr(owned_statements) all = statements_new(text, 1);
+    bool is_drawn = false;
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        is_drawn |= statement_is_drawn(&line);
+    }
     return is_drawn ? options->seed : 1;
 }
 
@@ -118,7 +113,7 @@ static bool can_learn(const struct scenario *scenario)
 
 static uint64_t learning_seed(const struct scenario *scenario)
 {
-    g_autoptr(GArray) routines = routines_parse(bytes_of(scenario->text));
+    g_autoptr(GArray) routines = routines_parse(scenario->statements);
     uint64_t seed = 1;
     for (guint i = 0; i < routines->len; i++) {
         const struct routine *routine = &g_array_index(routines, struct routine, i);
@@ -197,7 +192,7 @@ static bool can_follow(const struct aiming *self, const struct fault_point *poin
     for (guint i = 0; i < self->routines->len; i++) {
         is_usual |= g_strcmp0(g_array_index(self->routines, struct routine, i).text, point->text) == 0;
     }
-    bool is_from_run = point->node != NULL || usual_lines_exist(bytes_of(scenario->text));
+    bool is_from_run = point->node != NULL || statements_have(scenario->statements, STATEMENT_USUALLY);
     has_other_faults |= point->node != NULL && point != point_at(self, 0);
     return call_site_parse(point->text).frames[0].line > 0 &&
            (is_usual || is_replay(self, point) || (is_from_run && !has_other_faults));
@@ -273,7 +268,7 @@ bool calm_run_aim_points(const struct scenario *scenario, const struct simulatio
         return true;
     }
     *points = g_array_append_vals(g_array_new(FALSE, FALSE, sizeof(struct fault_point)), written->data, written->len);
-    g_autoptr(GArray) routines = routines_parse(bytes_of(scenario->text));
+    g_autoptr(GArray) routines = routines_parse(scenario->statements);
     const struct aiming self = {scenario, options, *points, routines};
     for (guint first = 0, end = 1; first < self.points->len; first = end++) {
         if (!can_learn(scenario) || !can_follow(&self, point_at(&self, first))) {

@@ -7,21 +7,21 @@
 #include "sim/clients/script.h"
 #include "sim/record/added_requests.h"
 #include "sim/record/known_bugs.h"
+#include "sim/record/statements.h"
 #include "sim/words/inspection.h"
 
-struct wanted_line {
-    const char *words; /* NULL: any line will do */
-    uint32_t number;
-};
-
-static void match_line(struct scenario_line *line, void *self)
+/* The first line `usually`, or the line of that rule; 0 if there is none. */
+static uint32_t line_of_rule(const struct record *record, const char *name, bool is_inferred)
 {
-    struct wanted_line *wanted = self;
-    char words[RULE_TEXT_MAX];
-    rule_text(line, 0, words);
-    if (wanted->number == 0 && (wanted->words == NULL || g_str_equal(words, wanted->words))) {
-        wanted->number = line->number;
+    enum statement_kind kind = is_inferred ? STATEMENT_USUALLY : STATEMENT_ALWAYS;
+    for (struct scenario_line line = {0}; statements_next(record_statements(record), kind, &line);) {
+        char words[RULE_TEXT_MAX];
+        rule_text(&line, 0, words);
+        if (is_inferred || g_str_equal(words, name)) {
+            return line.number;
+        }
     }
+    return 0;
 }
 
 /* An inspection warns of what is usual.  It has nothing to say in a run that was cut down to a failure.  A
@@ -41,10 +41,7 @@ static void warn_of_rule(const struct scenario *scenario, struct record *record,
         record_warn(record, WARNING_IDLE, "%s", text);
         return;
     }
-    struct wanted_line wanted = {is_inferred ? NULL : name, 0};
-    rule_each_line(record_octets(record, record->run.scenario_text), is_inferred ? "usually" : "always", match_line,
-                   &wanted);
-    record_warn_of_line(record, WARNING_IDLE, wanted.number, "%s", text);
+    record_warn_of_line(record, WARNING_IDLE, line_of_rule(record, name, is_inferred), "%s", text);
 }
 
 /* A guarantee without a verdict, such as one that a search does not watch, was not checked either. */
@@ -99,9 +96,10 @@ static bool writes_below(const struct script *script, GHashTable *tops)
 static void note_writes_among_recipes(const struct scenario *scenario, struct record *record)
 {
     g_autoptr(GHashTable) tops = NULL;
-    for (guint i = 0, next = 0; i < scenario->lines->len && next < scenario->script_lines->len; i++) {
-        const struct parsed_line *line = &g_array_index(scenario->lines, struct parsed_line, i);
-        if (line->duty != DUTY_SCRIPT) {
+    struct scenario_line line = {0};
+    for (guint next = 0;
+         next < scenario->script_lines->len && statements_next(scenario->statements, STATEMENT_ANY, &line);) {
+        if (statement_info(line.kind)->duty != DUTY_SCRIPT) {
             continue;
         }
         guint index = g_array_index(scenario->script_lines, struct script_line, next++).script;
@@ -110,7 +108,7 @@ static void note_writes_among_recipes(const struct scenario *scenario, struct re
             tops = added_writes_among_recipes(record, NULL);
         }
         if (script->is_added && writes_below(script, tops)) {
-            record_warn_of_line(record, WARNING_NOTE, line->number,
+            record_warn_of_line(record, WARNING_NOTE, line.number,
                                 "'then' writes among a recipe's znodes, which can break even a correct recipe");
         }
     }

@@ -66,19 +66,14 @@ static bool is_added(const struct lab *lab, const char *name)
     return given != NULL && !has_word(given, name);
 }
 
-static void add_line(struct scenario_line *line, void *words)
-{
-    g_string_append_printf(words, "%s\n", line->raw);
-}
-
 /* The lines of the scenario that name targets, settings or flaws, in a new string. */
 static char *used_words(const struct scenario *scenario)
 {
-    static const char *const statements[] = {"at", "every", "when", "whenever", "then", "ask", "set", "flaw"};
-    const struct bytes text = {(const uint8_t *)scenario->text, (int32_t)strlen(scenario->text)};
     GString *words = g_string_new(NULL);
-    for (size_t i = 0; i < G_N_ELEMENTS(statements); i++) {
-        rule_each_line(text, statements[i], add_line, words);
+    for (struct scenario_line line = {0}; statements_next(scenario->statements, STATEMENT_ANY, &line);) {
+        if (statement_has(line.kind, LINE_OWN_NAMES)) {
+            g_string_append_printf(words, "%s\n", line.raw);
+        }
     }
     return g_string_free(words, FALSE);
 }
@@ -120,24 +115,25 @@ static bool hides_target(const struct plugin_program *program, const char *name,
     return false;
 }
 
-static bool hides_observation(const char *name, const char *used)
+static bool hides_observation(const struct scenario *scenario, const char *name)
 {
+    bool is_ours = false, is_used = false;
     for (int type = 0; type < OBSERVATION_COUNT; type++) {
-        if (strcmp(observation_name((enum observation_type)type), name) == 0) {
-            g_autofree char *pattern = g_strdup_printf("^\\s*when(ever)?\\s+%s\\s", name);
-            return g_regex_match_simple(pattern, used, G_REGEX_MULTILINE, 0);
-        }
+        is_ours |= strcmp(observation_name((enum observation_type)type), name) == 0;
     }
-    return false;
+    for (struct scenario_line line = {0}; statements_next(scenario->statements, STATEMENT_ANY, &line);) {
+        is_used |= (line.kind == STATEMENT_WHEN || line.kind == STATEMENT_WHENEVER) && line_accept(&line, name);
+    }
+    return is_ours && is_used;
 }
 
-static bool hides(const struct plugin_program *program, const struct program_names *list, const char *name,
-                  const char *used)
+static bool hides(const struct scenario *scenario, const struct program_names *list, const char *name, const char *used)
 {
+    const struct plugin_program *program = scenario->plugins.program;
     enum setting setting;
     enum flaw flaw;
     if (list == &program->observations) {
-        return hides_observation(name, used);
+        return hides_observation(scenario, name);
     }
     if (list == &program->settings || list == &program->mistakes) {
         return (list == &program->settings ? setting_find(name, &setting) : flaw_find(name, &flaw)) &&
@@ -175,7 +171,7 @@ char *lab_find_hiding_name(const struct lab *lab, const struct scenario *scenari
     for (size_t i = 0; i < G_N_ELEMENTS(lists); i++) {
         for (uint32_t k = 0; k < lists[i].names->count; k++) {
             const char *name = lists[i].names->items[k];
-            if (!has_nodes(&scenario->plugins, lists[i].names, k) && hides(program, lists[i].names, name, used) &&
+            if (!has_nodes(&scenario->plugins, lists[i].names, k) && hides(scenario, lists[i].names, name, used) &&
                 is_added(lab, name)) {
                 return g_strdup_printf("Your %s '%s' has a name that this test needs for something else.  Rename it.\n",
                                        lists[i].kind, name);

@@ -3,42 +3,29 @@
 
 #include "checker/labs/lab.h"
 #include "sim/scenario/protocol_path.h"
+#include "sim/scenario/scenario_words.h"
+#include "sim/scenario/statement_parts.h"
+#include "sim/words/data_comments.h"
 #include "sim/words/input_file.h"
 #include "sim/words/text_file.h"
 
-static bool is_fault(const char *line)
+static bool may_be_added(enum statement_kind kind)
 {
-    static const char *const words[] = {"at ", "every ", "when ", "whenever ", "then at ", NULL};
-    for (size_t i = 0; words[i] != NULL; i++) {
-        if (g_str_has_prefix(line, words[i])) {
-            return true;
-        }
-    }
-    return false;
+    return statement_info(kind)->duty == DUTY_FAULT || kind == STATEMENT_THEN_CLIENT;
 }
 
-/* Returns the line without its comment and with single blanks, in a new string.  A blank follows each word. */
-static char *plain_line(const char *line)
-{
-    g_auto(GStrv) words = g_strsplit_set(line, " \t", -1);
-    GString *plain = g_string_new(NULL);
-    for (char **word = words; *word != NULL && **word != '#'; word++) {
-        if (**word != '\0') {
-            g_string_append_printf(plain, "%s ", *word);
-        }
-    }
-    return g_string_free(plain, FALSE);
-}
-
-/* The plain lines that say something, but not about faults.  NULL after the last. */
+/* The other lines, except the title, as written but with single blanks.  NULL after the last. */
 static char **lines_of(const char *text)
 {
-    g_auto(GStrv) lines = g_strsplit_set(text, "\n", -1);
+    g_autoptr(owned_statements) all = statements_new(text, 0);
     g_autoptr(GStrvBuilder) kept = g_strv_builder_new();
-    for (char **line = lines; *line != NULL; line++) {
-        g_autofree char *plain = plain_line(*line);
-        if (*plain != '\0' && !is_fault(plain) && !g_str_has_prefix(plain, "title ")) {
-            g_strv_builder_add(kept, g_strchomp(plain));
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        bool is_fixed = !line.words[0].is_chosen &&
+                        !(line_first_kind(line.raw) == STATEMENT_THEN && line.words[line.count > 1].is_chosen);
+        if (!is_fixed ||
+            (!may_be_added(line.kind) && line.kind != STATEMENT_TITLE)) { /* a seed could choose any kind */
+            g_autofree char *plain = statement_written(&line);
+            g_strv_builder_add(kept, plain);
         }
     }
     return g_strv_builder_end(kept);
@@ -78,8 +65,8 @@ static void check_kinds(const struct lab_test *test, const struct scenario *scen
     }
 }
 
-/* Returns the text as the parser sees it. */
-static char *read_text(const char *path, GError **error)
+/* Returns the text as the parser sees it.  No comment of a student may stand in for one of the lab's files. */
+static char *read_text(const char *path, bool is_students, GError **error)
 {
     gsize length = 0;
     if (input_is_special(path)) {
@@ -87,52 +74,39 @@ static char *read_text(const char *path, GError **error)
         return NULL;
     }
     g_autofree char *octets = text_file_read(path, SCENARIO_OCTETS_MAX, &length, error);
-    char *text = octets == NULL ? NULL : text_decode(path, octets, length, SCENARIO_OCTETS_MAX, error);
-    if (text != NULL) {
-        lines_plain_blanks(text);
-    }
-    return text;
-}
-
-static void add_lines(GString *out, const char *text, bool (*is_wanted)(const char *plain))
-{
-    g_auto(GStrv) lines = g_strsplit_set(text, "\n", -1);
-    for (char **line = lines; *line != NULL; line++) {
-        g_autofree char *plain = plain_line(*line);
-        if (is_wanted(plain)) {
-            g_string_append_printf(out, "%s\n", *line);
-        }
-    }
-}
-
-static bool is_not_protocol(const char *line)
-{
-    return !g_str_has_prefix(line, "protocol ");
+    g_autofree char *text = octets == NULL ? NULL : scenario_decode(path, octets, length, error);
+    return text == NULL ? NULL : comments_of_file(text, is_students ? NULL : path);
 }
 
 /* The lab's stricter scenario, with the protocol and the faults of the student's. */
 static struct scenario *load_stricter(const struct lab_part *part, const struct scenario *own, uint64_t seed,
                                       GError **error)
 {
-    g_autofree char *stricter = read_text(part->stricter, error);
+    g_autofree char *stricter = read_text(part->stricter, false, error);
     if (stricter == NULL) {
         return NULL;
     }
-    g_autoptr(GString) text = g_string_new(NULL);
-    if (own->plugins.program != NULL) {
-        g_string_printf(text, "protocol %s\n", own->plugins.program->full_path);
+    g_autoptr(owned_statements) all = statements_new(stricter, seed);
+    struct scenario_editor *editor = editor_new(stricter);
+    struct scenario_line protocol = {0};
+    if (own->plugins.program != NULL && statements_next(all, STATEMENT_PROTOCOL, &protocol)) {
+        statement_set_file(editor, &protocol, own->plugins.program->full_path);
     }
-    add_lines(text, stricter, is_not_protocol);
-    add_lines(text, own->text, is_fault);
-    return scenario_parse(part->stricter, text->str, text->len, seed, run_vocabulary(), error);
+    for (struct scenario_line line = {0}; statements_next(own->statements, STATEMENT_ANY, &line);) {
+        if (may_be_added(line.kind)) {
+            editor_add(editor, "%s", line.whole);
+        }
+    }
+    g_autofree char *text = editor_finish(editor);
+    return scenario_parse(part->stricter, text, strlen(text), seed, run_vocabulary(), error);
 }
 
 /* The lines are compared before they are parsed, because a line can name a file that the parser reads or compiles. */
 struct scenario *lab_load_own(const struct lab_test *test, const struct lab_part *part, const char *path, uint64_t seed,
                               GString *why, GError **error)
 {
-    g_autofree char *frame_text = read_text(part->frame, error);
-    g_autofree char *text = frame_text == NULL ? NULL : read_text(path, error);
+    g_autofree char *frame_text = read_text(part->frame, false, error);
+    g_autofree char *text = frame_text == NULL ? NULL : read_text(path, true, error);
     if (text == NULL) {
         return NULL;
     }

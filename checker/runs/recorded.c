@@ -6,17 +6,17 @@
 #include "checker/runs/run_options.h"
 #include "checker/runs/scenario_files.h"
 #include "sim/host/status.h"
+#include "sim/record/statements.h"
 #include "sim/run/saved_simulation.h"
 #include "sim/scenario/scenario_same.h"
+#include "sim/scenario/statement_parts.h"
 #include "sim/store/store.h"
+#include "sim/words/data_comments.h"
 #include "sim/words/expected.h"
 #include "sim/words/lookalike.h"
 #include "sim/words/output_file.h"
 #include "sim/words/printable.h"
-#include "sim/words/routine.h"
 #include "sim/words/text_file.h"
-
-#define SET_COMMENT "# --set "
 
 static char **flaws_of(const struct record *record)
 {
@@ -24,27 +24,6 @@ static char **flaws_of(const struct record *record)
     char **names = g_strsplit(text, " ", -1);
     g_free(text);
     return names;
-}
-
-/* Older releases added their first comment to the last word of a scenario that did not end with a newline. */
-static char *text_of(const struct record *record)
-{
-    char *kept = record_copy(record, record->run.scenario_text);
-    GString *text = g_string_new(kept);
-    const char *comment = strstr(kept, SET_COMMENT);
-    if (comment != NULL && comment > kept && !g_ascii_isspace(comment[-1]) && record->run.command.length < 0) {
-        g_string_insert_c(text, comment - kept, '\n');
-    }
-    g_free(kept);
-    return g_string_free(text, FALSE);
-}
-
-static char **lines_of(const struct record *record)
-{
-    char *text = text_of(record);
-    char **lines = g_strsplit(text, "\n", -1);
-    g_free(text);
-    return lines;
 }
 
 /* ---- loading -------------------------------------------------------------------------------------------------- */
@@ -86,104 +65,56 @@ struct record *recorded_load(const char *path, GError **error)
 
 /* ---- the scenario, without its protocol ----------------------------------------------------------------------- */
 
-/* Word number `index` of a line, in a new string; "" behind the last. */
-static char *word_of(const char *line, unsigned index)
-{
-    line += strspn(line, " \t");
-    for (unsigned i = 0; i < index; i++) {
-        line += strcspn(line, " \t");
-        line += strspn(line, " \t");
-    }
-    return g_strndup(line, strcspn(line, " \t"));
-}
-
-static bool has_word(const char *line, unsigned index, const char *wanted)
-{
-    char *word = word_of(line, index);
-    bool has = strcmp(word, wanted) == 0;
-    g_free(word);
-    return has;
-}
-
 bool recorded_has_protocol(const struct record *record)
 {
-    char **lines = lines_of(record);
-    bool has = false;
-    for (char **line = lines; *line != NULL && !has; line++) {
-        has = has_word(*line, 0, "protocol") || has_word(*line, 0, "program");
-    }
-    g_strfreev(lines);
-    return has;
+    return record_has_statement(record, STATEMENT_PROTOCOL) || record_has_statement(record, STATEMENT_PROGRAM);
 }
 
 /* The number of the observation in `expect observed NAME`, if it is the protocol's own; otherwise 0. */
-static int32_t own_observation(const struct record *record, const char *line)
+static int32_t own_observation(const struct record *record, struct scenario_line line)
 {
-    int32_t code = 0;
-    bool is_about_one = has_word(line, 0, "expect") && has_word(line, 1, "observed");
-    for (guint i = 0; is_about_one && code == 0 && i < record->words->len; i++) {
+    bool is_about_one = line.kind == STATEMENT_EXPECT && line_accept(&line, "observed");
+    for (guint i = 0; is_about_one && i < record->words->len; i++) {
         const struct word_row *word = &g_array_index(record->words, struct word_row, i);
-        char *name = record_copy(record, word->name);
-        code = word->kind == WORD_OBSERVATION && has_word(line, 2, name) ? word->code : 0;
-        g_free(name);
+        g_autofree char *name = record_copy(record, word->name);
+        if (word->kind == WORD_OBSERVATION && line_accept(&line, name)) {
+            return word->code;
+        }
     }
-    return code;
+    return 0;
 }
 
-static bool is_own_flaw(const char *line)
+static bool is_own_flaw(const struct scenario_line *line)
 {
     enum flaw flaw;
-    char *name = word_of(line, 1);
-    bool is_own = has_word(line, 0, "flaw") && !flaw_find(name, &flaw);
-    g_free(name);
-    return is_own;
+    return line->kind == STATEMENT_FLAW && line->count > 1 && !flaw_find(line->words[1].text, &flaw);
 }
 
-static bool expects_of_rule(const char *line)
+/* An expectation may use names that only the protocol has.  For any other line, the result has no name. */
+static struct expectation own_expectation(const struct record *record, struct scenario_line line)
 {
-    unsigned name = has_word(line, 1, "violated") ? 2 : 1;
-    return has_word(line, 0, "expect") && (has_word(line, name, "always") || has_word(line, name, "inspect") ||
-                                           has_word(line, name, RECORD_INVARIANT));
-}
-
-/* A rule, or an expectation about a node, may use names that only the protocol has. */
-static void add_if_named(struct scenario_line *line, void *self)
-{
-    GArray *expectations = self;
-    struct expectation expectation = {.kind = line_accept(line, "violated") ? EXPECT_VIOLATED : EXPECT_HOLDS,
-                                      .line = line->number};
-    if (expects_of_rule(line->raw)) {
-        char rule[RULE_TEXT_MAX];
-        rule_text(line, line->next, rule);
+    struct expectation expectation = {.line = line.number};
+    int32_t code = own_observation(record, line);
+    if (code != 0) {
+        return (struct expectation){.kind = EXPECT_OBSERVED,
+                                    .name = g_strdup(line.words[2].text),
+                                    .observation = {.type = (enum observation_type)code, .index = -1}};
+    }
+    if (line.kind != STATEMENT_EXPECT) {
+        return expectation;
+    }
+    expectation.kind = line_accept(&line, "violated") ? EXPECT_VIOLATED : EXPECT_HOLDS;
+    char rule[RULE_TEXT_MAX];
+    rule_text(&line, line.next, rule);
+    if (line_accept(&line, "always") || line_accept(&line, "inspect") || line_accept(&line, RECORD_INVARIANT)) {
         expectation.name = g_strdup(rule);
-    } else if (expected_comes_next(line)) {
+    } else if (expected_comes_next(&line)) {
         struct expected expected;
-        expected_read(line, &expected);
-        expectation.name = !line->failed && *expected.node != '\0' ? g_strdup(expected.name) : NULL;
+        expected_read(&line, &expected);
+        expectation.name = !line.failed && *expected.node != '\0' ? g_strdup(expected.name) : NULL;
         expected_clear(&expected);
     }
-    g_array_append_vals(expectations, &expectation, expectation.name != NULL);
-}
-
-static bool may_need_names(const char *line)
-{
-    g_autoptr(GArray) found = g_array_new(FALSE, FALSE, sizeof(struct expectation));
-    rule_each_line(bytes_of(line), "expect", add_if_named, found);
-    if (found->len > 0) {
-        g_free(g_array_index(found, struct expectation, 0).name);
-    }
-    return found->len > 0;
-}
-
-/* Whether the line matters for judging, and can be parsed without the protocol. */
-static bool stands_alone(const struct record *record, const char *line)
-{
-    static const char *const statements[] = {"title", "seeds", "simulation", "flaw", "expect", "quiet", "run", NULL};
-    char *statement = word_of(line, 0);
-    bool is_kept = g_strv_contains(statements, statement) && !is_own_flaw(line) && own_observation(record, line) == 0 &&
-                   !may_need_names(line);
-    g_free(statement);
-    return is_kept;
+    return expectation;
 }
 
 static struct scenario *parse(const struct record *record, const char *text)
@@ -191,41 +122,40 @@ static struct scenario *parse(const struct record *record, const char *text)
     return scenario_parse("scenario", text, strlen(text), record->run.seed, run_live_vocabulary(), NULL);
 }
 
+/* The parser gets only the lines that matter for judging, and that need no protocol. */
 static struct scenario *parse_without_protocol(const struct record *record)
 {
-    char **lines = lines_of(record);
-    GString *kept = g_string_new(NULL);
-    for (char **line = lines; *line != NULL; line++) {
-        g_string_append_printf(kept, "%s\n", stands_alone(record, *line) ? *line : "");
-    }
-    struct scenario *scenario = parse(record, kept->str);
-    for (char **line = lines; scenario != NULL && *line != NULL; line++) {
-        int32_t code = own_observation(record, *line);
-        if (code != 0) {
-            const struct expectation expectation = {.kind = EXPECT_OBSERVED,
-                                                    .name = word_of(*line, 2),
-                                                    .observation = {.type = (enum observation_type)code, .index = -1}};
-            g_array_append_vals(scenario->expectations, &expectation, 1);
+    struct statements *all = record_statements(record);
+    struct scenario_editor *editor = editor_new(statements_text(all));
+    g_autoptr(GArray) own = g_array_new(FALSE, FALSE, sizeof(struct expectation));
+    bool has_own_flaw = false;
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        const struct expectation expectation = own_expectation(record, line);
+        g_array_append_vals(own, &expectation, expectation.name != NULL);
+        has_own_flaw |= is_own_flaw(&line);
+        g_autofree char *words = statement_words(&line);
+        if (!statement_has(line.kind, LINE_JUDGED) || is_own_flaw(&line) || expectation.name != NULL) {
+            editor_replace(editor, line.number, "");
+        } else if (statement_has_choice(&line)) { /* another alternative may need it */
+            editor_replace(editor, line.number, words);
         }
-        scenario->plugins.mistakes |= is_own_flaw(*line); /* which ones, only the protocol knows */
     }
-    if (scenario != NULL) {
-        rule_each_line(record_octets(record, record->run.scenario_text), "expect", add_if_named,
-                       scenario->expectations);
-    }
-    g_string_free(kept, TRUE);
-    g_strfreev(lines);
+    g_autofree char *text = editor_finish(editor);
+    struct scenario *scenario = parse(record, text);
+    scenario = scenario != NULL ? scenario : parse(record, "run for 1s\n");
+    g_array_append_vals(scenario->expectations, own->data, own->len);
+    scenario->plugins.mistakes |= has_own_flaw; /* which ones, only the protocol knows */
     return scenario;
 }
 
 /* Parses the scenario with the flaws that it asks for, whether the run had them or not. */
 static struct scenario *parse_as_written(const struct record *record)
 {
-    char *text = text_of(record);
-    enum program_policy before = program_set_policy(PROGRAM_REFUSE); /* `protocol` can also be drawn by `choose` */
-    struct scenario *scenario = recorded_has_protocol(record) ? parse_without_protocol(record) : parse(record, text);
+    enum program_policy before = program_set_policy(PROGRAM_REFUSE); /* `protocol` may be an alternative of a choice */
+    struct scenario *scenario = recorded_has_protocol(record)
+                                    ? parse_without_protocol(record)
+                                    : parse(record, statements_text(record_statements(record)));
     program_set_policy(before);
-    g_free(text);
     return scenario != NULL ? scenario : parse(record, "run for 1s\n");
 }
 
@@ -270,10 +200,9 @@ struct scenario *recorded_expectations(const struct record *record)
 struct scenario *recorded_scenario(const struct record *record, GError **error)
 {
     char *name = record_copy(record, record->run.scenario);
-    char *text = text_of(record);
+    const char *text = statements_text(record_statements(record));
     struct scenario *scenario = scenario_parse(name, text, strlen(text), record->run.seed, run_vocabulary(), error);
     g_free(name);
-    g_free(text);
     return scenario;
 }
 
@@ -301,39 +230,33 @@ static char **flaws_beyond(const struct record *record, const struct scenario *s
 }
 
 /* Whether a run may have added this line to its scenario's text. */
-static bool may_be_added(const char *line)
+static bool may_be_added(const struct scenario_line *line)
 {
     enum setting setting;
-    char *name = word_of(line, 1);
-    bool is_own_setting = g_str_has_prefix(line, "set ") && !setting_find(name, &setting);
-    g_free(name);
-    return *line == '\0' || g_str_has_prefix(line, SET_COMMENT) || is_own_setting || is_own_flaw(line) ||
-           g_str_has_suffix(line, ROUTINE_LEARNED);
+    return (line->kind == STATEMENT_SET && !statement_setting(line, &setting)) || is_own_flaw(line) ||
+           comments_next(line->whole, COMMENT_LEARNED, &(struct comment){0});
 }
 
 /* The settings that options added are at the end of the scenario's text. */
 static char **settings_added(const struct record *record)
 {
-    char **lines = lines_of(record);
-    guint first = g_strv_length(lines);
-    while (first > 0 && may_be_added(lines[first - 1])) {
-        first--;
-    }
-    GPtrArray *pairs = g_ptr_array_new();
-    for (guint i = first; lines[i] != NULL; i++) {
-        const char *comment = strstr(lines[i], SET_COMMENT);
-        char *name = word_of(lines[i], 1);
-        char *value = word_of(lines[i], 2);
-        if (comment != NULL) {
-            g_ptr_array_add(pairs, g_strdup(comment + strlen(SET_COMMENT)));
-        } else if (has_word(lines[i], 0, "set") &&
-                   g_ascii_string_to_signed(value, 10, INT64_MIN, INT64_MAX, NULL, NULL)) {
-            g_ptr_array_add(pairs, g_strdup_printf("%s=%s", name, value));
+    struct statements *all = record_statements(record);
+    GPtrArray *pairs = g_ptr_array_new_with_free_func(g_free);
+    uint32_t last = 0;
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        if (!may_be_added(&line)) {
+            g_ptr_array_set_size(pairs, 0);
+            last = line.number;
+        } else if (line.kind == STATEMENT_SET && line.count == 3 && !statement_has_choice(&line) &&
+                   g_ascii_string_to_signed(line.words[2].text, 10, INT64_MIN, INT64_MAX, NULL, NULL)) {
+            g_ptr_array_add(pairs, g_strdup_printf("%s=%s", line.words[1].text, line.words[2].text));
         }
-        g_free(value);
-        g_free(name);
     }
-    g_strfreev(lines);
+    for (struct comment at = {0}; comments_next(statements_text(all), COMMENT_OPTION, &at);) {
+        if (at.number > last) {
+            g_ptr_array_add(pairs, g_strndup(at.data, (gsize)at.length));
+        }
+    }
     return strings_of(pairs);
 }
 
@@ -391,16 +314,13 @@ char *recorded_command(const struct record *record)
 static bool is_text_of(const struct record *record, const char *path)
 {
     g_autofree char *origin = NULL;
-    char *text = scenario_same_read(path, &origin, NULL);
-    char *kept = record_copy(record, record->run.scenario_text);
-    bool is_same = text != NULL && g_str_has_prefix(kept, text);
-    char **rest = g_strsplit(is_same ? kept + strlen(text) : "", "\n", -1);
-    for (char **line = rest; *line != NULL && is_same; line++) {
-        is_same = may_be_added(*line);
+    g_autofree char *text = scenario_same_read(path, &origin, NULL);
+    const char *kept = statements_text(record_statements(record));
+    bool is_same = text != NULL && strncmp(kept, text, strlen(text)) == 0;
+    g_autoptr(owned_statements) rest = statements_new(is_same ? kept + strlen(text) : "", 0);
+    for (struct scenario_line line = {0}; statements_next(rest, STATEMENT_ANY, &line);) {
+        is_same &= may_be_added(&line);
     }
-    g_strfreev(rest);
-    g_free(kept);
-    g_free(text);
     return is_same;
 }
 

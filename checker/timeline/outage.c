@@ -416,7 +416,7 @@ char *outage_text(const struct record *record)
 {
     struct outage outage;
     struct outage_causes *causes = find(record, &outage);
-    bool has_programs = record_has_statement(record, "program"), has_users = record_asks_programs(record);
+    bool has_programs = record_has_statement(record, STATEMENT_PROGRAM), has_users = record_asks_programs(record);
     const char *whose = has_programs && !has_users ? " (of ZooKeeper; 'ask' measures your system)" : "";
     if (causes == NULL) {
         return g_strconcat("longest outage: none",

@@ -134,7 +134,7 @@ static char *causes_of(const struct diagnosis *diagnosis)
         g_string_append(html, "<p class=\"quiet\">To see the smaller run again:</p><pre id=\"repeat-small\">");
         page_add_escaped(html, diagnosis->small->command);
         g_string_append(html, "</pre>\n<details><summary>Its scenario</summary>");
-        page_add_element(html, "pre", "", diagnosis->small->scenario->text);
+        page_add_element(html, "pre", "", scenario_text(diagnosis->small->scenario));
         g_string_append(html, "</details>\n");
     }
     return g_string_free(html, html->len == 0);

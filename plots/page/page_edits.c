@@ -11,6 +11,7 @@
 #include "protocol/wire/op.h"
 #include "sim/record/added_requests.h"
 #include "sim/text/json.h"
+#include "sim/words/data_comments.h"
 
 #define NS_PER_US 1000
 #define FEW_OPERATIONS 6U
@@ -119,7 +120,7 @@ static void add_answers(GString *json, const struct record *record, const struct
 static void add_scenario(GString *json, const struct record *record, const struct edited *edited)
 {
     json_string(json, "text", edited->text);
-    json_string(json, "removed", EDIT_REMOVED);
+    json_string(json, "removed", comment_mark(COMMENT_REMOVED));
     json_uint(json, "ownLines", edited->own_lines);
     json_array(json, "removable");
     for (guint i = 0; i < edited->removable->len; i++) {

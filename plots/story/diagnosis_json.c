@@ -119,7 +119,7 @@ static void add_shared_members(GString *out, const struct diagnosis *diagnosis)
 
 static void add_shown_scenario(GString *out, const struct diagnosis *diagnosis)
 {
-    json_string(out, "scenario", diagnosis->scenario->text);
+    json_string(out, "scenario", scenario_text(diagnosis->scenario));
     json_string(out, "command", diagnosis->small == NULL ? NULL : diagnosis->small->command);
 }
 

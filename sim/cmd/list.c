@@ -33,16 +33,9 @@ static void print_item(const char *name, const char *text)
 /* What stands behind `title`, in a new string.  The rest is not read: a protocol of one's own would need a compiler. */
 static char *title_in(const char *text)
 {
-    char **lines = g_strsplit(text, "\n", -1);
-    char *title = NULL;
-    for (size_t i = 0; lines[i] != NULL && title == NULL; i++) {
-        const char *line = g_strstrip(lines[i]);
-        if (g_str_has_prefix(line, "title") && g_ascii_isspace(line[strlen("title")])) {
-            title = g_strdup(g_strchug(lines[i] + strlen("title")));
-        }
-    }
-    g_strfreev(lines);
-    return title == NULL ? g_strdup("") : title;
+    g_autoptr(owned_statements) all = statements_new(text, 1);
+    struct scenario_line line = {0};
+    return g_strdup(statements_next(all, STATEMENT_TITLE, &line) ? line_take_rest(&line, "a title") : "");
 }
 
 /* What a person types for a scenario of the library, in a new string. */

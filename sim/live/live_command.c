@@ -288,11 +288,6 @@ static const struct command *find_command(const char *line, const char **argumen
     return NULL;
 }
 
-static bool is_timed(const char *line)
-{
-    return g_str_has_prefix(line, "at ") || g_str_has_prefix(line, "every ") || g_str_has_prefix(line, "when");
-}
-
 static bool inject(struct live *live, const char *line, GString *answer)
 {
     GError *error = NULL;
@@ -315,7 +310,7 @@ static bool inject(struct live *live, const char *line, GString *answer)
         g_string_append(answer, live_actions(live));
         return true;
     }
-    if (is_timed(line)) {
+    if (statement_info(line_first_kind(line))->duty == DUTY_FAULT) {
         g_string_append(answer, "noted\n");
         return true;
     }

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "protocol/wire/op.h"
-#include "sim/words/rule.h"
+#include "sim/record/statements.h"
 
 #define NO_ARROW (-1)
 
@@ -78,20 +78,14 @@ GHashTable *added_writes_among_recipes(const struct record *record, bool *is_dis
     return shared;
 }
 
-static void note_number(struct scenario_line *line, void *number)
-{
-    *(uint32_t *)number = line->number;
-}
-
 /* The run then has no quiet phase, and a warning about the line that asked for one. */
 bool added_fault_is_late(const struct record *record)
 {
-    uint32_t quiet = 0, added = 0;
-    rule_each_line(record_octets(record, record->run.scenario_text), "quiet", note_number, &quiet);
-    rule_each_line(record_octets(record, record->run.scenario_text), "then", note_number, &added);
+    struct scenario_line quiet = {0};
+    statements_next(record_statements(record), STATEMENT_QUIET, &quiet);
     bool is_left_out = false;
-    for (guint i = 0; quiet != 0 && i < record->warnings->len; i++) {
-        is_left_out |= record_warning_at(record, i)->line == quiet;
+    for (guint i = 0; quiet.number != 0 && i < record->warnings->len; i++) {
+        is_left_out |= record_warning_at(record, i)->line == quiet.number;
     }
-    return is_left_out && added != 0 && record->run.quiet_from_ns == RECORD_NEVER;
+    return is_left_out && record_has_statement(record, STATEMENT_THEN) && record->run.quiet_from_ns == RECORD_NEVER;
 }

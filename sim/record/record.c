@@ -8,6 +8,7 @@
 #include "sim/record/record_names.h"
 #include "sim/record/trace.h"
 #include "sim/record/warning.h"
+#include "sim/words/statements.h"
 
 #define SHARED_TEXTS 1024U
 #define SHARED_LENGTH 64 /* from which on a text is worth looking for */
@@ -41,6 +42,7 @@ struct record *record_new(void)
     record->skippable = g_array_new(FALSE, TRUE, sizeof(uint64_t));
     record->messages = g_array_new(FALSE, FALSE, sizeof(struct message_row));
     record->used_fields = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    record->statements = g_new0(struct kept_statements, 1);
     record->variables = g_array_new(FALSE, FALSE, sizeof(struct variable_row));
     record->states = g_ptr_array_new_with_free_func(g_free);
     record->disks = g_array_new(FALSE, FALSE, sizeof(struct disk_row));
@@ -76,6 +78,8 @@ void record_free(struct record *record)
     g_array_free(record->skippable, TRUE);
     g_array_free(record->messages, TRUE);
     g_hash_table_destroy(record->used_fields);
+    statements_free(record->statements->all);
+    g_free(record->statements);
     g_array_free(record->variables, TRUE);
     g_ptr_array_free(record->states, TRUE);
     g_array_free(record->disks, TRUE);
@@ -107,6 +111,7 @@ void record_reset(struct record *record)
     g_array_set_size(record->skippable, 0);
     g_array_set_size(record->messages, 0);
     g_hash_table_remove_all(record->used_fields);
+    g_clear_pointer(&record->statements->all, statements_free);
     g_array_set_size(record->variables, 0);
     g_ptr_array_set_size(record->states, 0);
     g_array_set_size(record->disks, 0);

@@ -304,6 +304,13 @@ struct run_info {
     bool finished; /* false: the run was killed half way */
 };
 
+/* What record_statements() has read, and from what. */
+struct kept_statements {
+    struct statements *all;
+    struct pool_text text;
+    uint64_t seed;
+};
+
 struct record {
     struct run_info run;
     GArray *nodes; /* of the row structs above, each */
@@ -320,7 +327,8 @@ struct record {
      * removes or moves observations empties it. */
     GArray *skippable;
     GArray *messages;
-    GHashTable *used_fields; /* never stored: which fields the messages use, once a diagram has asked */
+    GHashTable *used_fields;            /* never stored: which fields the messages use, once a diagram has asked */
+    struct kept_statements *statements; /* never stored: see record_statements() */
     GArray *variables;
     GPtrArray *states; /* never stored: each node's latest variables as JSON, while the run lasts */
     GArray *disks;

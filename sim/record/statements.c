@@ -1,21 +1,33 @@
 #include "sim/record/statements.h"
 
-#include "sim/words/rule.h"
+#include <string.h>
 
-static void note_line(struct scenario_line *line, void *is_found)
+#include "sim/words/data_comments.h"
+
+struct statements *record_statements(const struct record *record)
 {
-    (void)line;
-    *(bool *)is_found = true;
+    struct kept_statements *kept = record->statements;
+    const struct run_info *run = &record->run;
+    if (kept->all != NULL && kept->seed == run->seed &&
+        memcmp(&kept->text, &run->scenario_text, sizeof kept->text) == 0) {
+        return kept->all;
+    }
+    g_autofree char *stored = record_copy(record, run->scenario_text);
+    g_autoptr(GString) text = g_string_new(stored);
+    if (run->command.length < 0) {
+        comments_mend_old_history(text);
+    }
+    statements_free(kept->all);
+    *kept = (struct kept_statements){statements_new(text->str, run->seed), run->scenario_text, run->seed};
+    return kept->all;
 }
 
-bool record_has_statement(const struct record *record, const char *statement)
+bool record_has_statement(const struct record *record, enum statement_kind kind)
 {
-    bool is_found = false;
-    rule_each_line(record_octets(record, record->run.scenario_text), statement, note_line, &is_found);
-    return is_found;
+    return statements_have(record_statements(record), kind);
 }
 
 bool record_asks_programs(const struct record *record)
 {
-    return record_has_statement(record, "program") && record_has_statement(record, "ask");
+    return record_has_statement(record, STATEMENT_PROGRAM) && record_has_statement(record, STATEMENT_ASK);
 }

@@ -16,7 +16,7 @@ struct account {
     const struct scenario *scenario;
     const struct ensemble *ensemble;
     struct record *record;
-    const struct parsed_line *line;     /* whose turn it is */
+    const struct scenario_line *line;   /* whose turn it is */
     uint32_t index;                     /* of that line among those with its duty */
     guint faults;                       /* so many have had their turn */
     uint32_t requests[WORLD_NODES_MAX]; /* by node, with the parts of multis */
@@ -324,10 +324,11 @@ void account_for_lines(const struct simulation *simulation, struct record *recor
     check_datacenters(scenario, simulation->ensemble, record);
     account_for_libc(scenario, record);
     uint32_t counts[DUTY_COUNT] = {0};
-    for (guint i = 0; i < scenario->lines->len; i++) {
-        account.line = &g_array_index(scenario->lines, struct parsed_line, i);
-        account.index = counts[account.line->duty]++;
-        account_for(&account, account.line->duty);
+    for (struct scenario_line line = {0}; statements_next(scenario->statements, STATEMENT_ANY, &line);) {
+        enum duty duty = statement_info(line.kind)->duty;
+        account.line = &line;
+        account.index = counts[duty]++;
+        account_for(&account, duty);
     }
     ensure(account.faults == simulation->own_faults);
     g_autofree char *lacks = exec_has_programs(scenario->plugins.program) ? lacks_note(record) : NULL;

@@ -104,7 +104,7 @@ static char *who_never_read(const struct world *world, const struct node_set *un
     return g_string_free(g_string_append(what, " which did not start with it"), FALSE);
 }
 
-void fate_record(const struct scenario *scenario, const struct ensemble *ensemble, const struct parsed_line *line,
+void fate_record(const struct scenario *scenario, const struct ensemble *ensemble, const struct scenario_line *line,
                  const struct scenario_fault *fault, const struct fate *fate)
 {
     const struct world *world = ensemble->world;
@@ -124,7 +124,8 @@ void fate_record(const struct scenario *scenario, const struct ensemble *ensembl
         kind = WARNING_NOTE;
     }
     if (what != NULL) {
-        g_autofree char *text = g_strdup_printf("line %u, '%s', %s", line->number, line->words, what);
+        g_autofree char *words = statement_written(line);
+        g_autofree char *text = g_strdup_printf("line %u, '%s', %s", line->number, words, what);
         record_add_warning(world->record, kind, line->number, text);
     }
 }

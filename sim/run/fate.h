@@ -24,7 +24,7 @@ const char *fate_awaited(enum fault_kind kind, int64_t value);
 bool fate_awaits_nodes(enum fault_kind kind);
 
 /* Warns unless the fault on that line did all that it says. */
-void fate_record(const struct scenario *scenario, const struct ensemble *ensemble, const struct parsed_line *line,
+void fate_record(const struct scenario *scenario, const struct ensemble *ensemble, const struct scenario_line *line,
                  const struct scenario_fault *fault, const struct fate *fate);
 
 #endif

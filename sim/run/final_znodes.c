@@ -4,6 +4,7 @@
 #include "protocol/tree/tree.h"
 #include "protocol/wire/jute.h"
 #include "sim/record/remark.h"
+#include "sim/record/statements.h"
 #include "sim/run/apache_servers.h"
 #include "sim/words/expected.h"
 
@@ -47,7 +48,7 @@ static void look(void *self, int64_t server, struct tree *tree, int64_t digest)
 
 void final_znodes_record(const struct world *world, uint32_t node, int64_t zxid, struct record *record)
 {
-    g_autoptr(GArray) expected = expected_all(record_octets(record, record->run.scenario_text));
+    g_autoptr(GArray) expected = expected_all(record_statements(record));
     struct looking looking = {record, expected, node, (int64_t)world->now, zxid};
     servers_show_tree(world, node, &(struct tree_probe){look, &looking});
 }

@@ -8,7 +8,6 @@
 #include "sim/run/test_properties.h"
 #include "sim/words/node_end.h"
 #include "sim/words/printable.h"
-#include "sim/words/routine.h"
 #include "sim/world/endless_loops.h"
 
 #define ATTEMPTS_SHOWN 3U
@@ -62,7 +61,7 @@ char *lacks_explain_end(const struct simulation *simulation, uint32_t seat, cons
 /* Such a line comes from a run that has passed without faults, so the program can do without what it lacks. */
 static bool is_known_to_work(const struct scenario *scenario)
 {
-    return usual_lines_exist(bytes_of(scenario->text));
+    return statements_have(scenario->statements, STATEMENT_USUALLY);
 }
 
 /* Whether an attempt has got a wrong answer, and no error that the program could catch. */

@@ -80,7 +80,7 @@ struct plan *plan_new(const struct scenario *scenario, const struct simulation_t
     plan->available_within_ns = recovery_limit_ns(scenario, &trail->settings);
     g_array_append_vals(plan->workloads, trail->workloads->data, trail->workloads->len);
     plan->scripts = scripts_copy(scenario->scripts);
-    plan->expected = expected_all(bytes_of(scenario->text));
+    plan->expected = expected_all(scenario->statements);
     plan->explore = scenario->explore;
     plan->commit = scenario->commit;
     plan->sites_of_run = scenario->commit.sites;

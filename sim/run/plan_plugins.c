@@ -4,23 +4,23 @@
 
 #include "sim/plugin/exec/exec.h"
 #include "sim/scenario/program_line.h"
-#include "sim/words/query_text.h"
+#include "sim/words/data_comments.h"
+#include "sim/words/scenario_editor.h"
 
-/* Returns the scenario's lines that begin with one of these words, and the text of its queries. */
-static char *lines_about(const char *text)
+/* Returns the lines that shrinking copies, and the text of the queries.  Another seed must not choose other words. */
+static char *lines_about(const struct scenario *scenario)
 {
-    static const char *const words[] = {"ask", "always", "rarely", "inspect", "usually", "znode", NULL};
     GString *kept = g_string_new(NULL);
-    char **lines = g_strsplit(text, "\n", -1);
-    for (char **line = lines; *line != NULL; line++) {
-        char *start = g_strstrip(*line);
-        char *word = g_strndup(start, strcspn(start, " \t"));
-        if (g_strv_contains(words, word) || g_str_has_prefix(start, QUERY_TEXT_MARK)) {
-            g_string_append_printf(kept, "%s\n", start);
+    for (struct scenario_line line = {0}; statements_next(scenario->statements, STATEMENT_ANY, &line);) {
+        if (statement_info(line.kind)->shrinking == SHRINKING_COPIED) {
+            g_autofree char *text = statement_has_choice(&line) ? statement_words(&line) : g_strdup(line.whole);
+            g_string_append_printf(kept, "%s\n", g_strstrip(text));
         }
-        g_free(word);
     }
-    g_strfreev(lines);
+    for (struct comment at = {0}; comments_next(scenario_text(scenario), COMMENT_QUERY, &at);) {
+        g_autofree char *data = g_strndup(at.data, (gsize)at.length);
+        comment_add(kept, COMMENT_QUERY, "%s", g_strchomp(data));
+    }
     return g_string_free(kept, FALSE);
 }
 
@@ -28,7 +28,7 @@ void plan_plugins_keep(struct plan_plugins *plugins, const struct scenario *scen
 {
     *plugins = (struct plan_plugins){.program = scenario->plugins.program, .roster = scenario->plugins.roster};
     if (plugins->program == NULL) {
-        plugins->lines = lines_about(scenario->text);
+        plugins->lines = lines_about(scenario);
         return;
     }
     memcpy(plugins->role_files, scenario->plugins.role_files, sizeof plugins->role_files);
@@ -39,7 +39,7 @@ void plan_plugins_keep(struct plan_plugins *plugins, const struct scenario *scen
     }
     GString *mistakes = g_string_new(NULL);
     scenario_plugins_print_mistakes(&scenario->plugins, mistakes);
-    char *others = lines_about(scenario->text);
+    char *others = lines_about(scenario);
     char **names = g_strsplit(g_strchug(mistakes->str), " ", -1);
     GString *lines = g_string_new(NULL);
     for (char **name = names; *name != NULL; name++) {
@@ -58,19 +58,18 @@ void plan_plugins_keep(struct plan_plugins *plugins, const struct scenario *scen
 
 void plan_plugins_name_rare_paths(struct plan_plugins *plugins, const GPtrArray *names)
 {
-    GString *kept = g_string_new(NULL);
-    g_auto(GStrv) lines = g_strsplit(plugins->lines, "\n", -1);
-    for (char **line = lines; *line != NULL; line++) {
-        if (**line != '\0' && !g_str_has_prefix(*line, "rarely")) {
-            g_string_append_printf(kept, "%s\n", *line);
-        }
+    g_autoptr(owned_statements) all = statements_new(plugins->lines, 0);
+    struct scenario_editor *editor = editor_new(plugins->lines);
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_RARELY, &line);) {
+        editor_replace(editor, line.number, NULL);
     }
     for (guint i = 0; i < names->len; i++) {
-        line_quote(g_string_append(kept, "rarely   "), names->pdata[i]);
-        g_string_append_c(kept, '\n');
+        g_autoptr(GString) name = g_string_new(NULL);
+        line_quote(name, names->pdata[i]);
+        editor_add(editor, "rarely   %s", name->str);
     }
     g_free(plugins->lines);
-    plugins->lines = g_string_free(kept, FALSE);
+    plugins->lines = editor_finish(editor);
 }
 
 /* How many of the role are left before this seat. */

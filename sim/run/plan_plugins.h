@@ -10,7 +10,7 @@ struct plan_plugins {
     const struct plugin_program *role_files[PROGRAM_NAMES_MAX];
     struct plugin_roster roster;
     struct node_set serving; /* scenario_plugin_serves() */
-    char *lines;             /* `flaw`, `set`, `ask`, `always` and `rarely`, as the scenario has them */
+    char *lines;             /* the protocol's `flaw` and `set`, and those with SHRINKING_COPIED */
 };
 
 void plan_plugins_keep(struct plan_plugins *plugins, const struct scenario *scenario);

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "sim/words/data_comments.h"
+
 uint32_t simulation_of_release(const char *program_version)
 {
     return g_str_has_prefix(program_version, "1.0.0") ? 2 : 1;
@@ -13,7 +15,9 @@ uint32_t simulation_of_scenario(const struct scenario *scenario)
     if (scenario->simulation != 0) {
         return scenario->simulation;
     }
-    const char *comment = strstr(scenario->text, "# Shrunk from `");
-    const char *release = comment == NULL ? NULL : g_strrstr_len(comment, (gssize)strcspn(comment, "\n"), before);
+    struct comment shrunk = {0};
+    const char *release = comments_next(scenario_text(scenario), COMMENT_SHRUNK, &shrunk)
+                              ? g_strrstr_len(shrunk.data, shrunk.length, before)
+                              : NULL;
     return release == NULL ? 0 : simulation_of_release(release + strlen(before));
 }

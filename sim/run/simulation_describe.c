@@ -4,13 +4,15 @@
 #include "protocol/flaw_history.h"
 #include "sim/record/own_words.h"
 #include "sim/record/record_release.h"
+#include "sim/record/statements.h"
 #include "sim/run/drawn_settings.h"
 #include "sim/run/simulation.h"
 #include "sim/run/simulation_version.h"
 #include "sim/scenario/scenario_configure.h"
+#include "sim/words/data_comments.h"
 
 /* The last such comment in the recorded text of the scenario names the release of the run. */
-#define RELEASE_COMMENT "# --set release="
+#define RELEASE_OPTION "release="
 
 static bool simulation_release(const struct scenario *scenario, const struct simulation_options *options,
                                enum zookeeper_version *release)
@@ -49,15 +51,25 @@ struct flaws simulation_flaws(const struct scenario *scenario, const struct simu
     return flaws;
 }
 
+/* Returns the value of the last option that gives a release in a new string, or NULL. */
+static char *release_in(const char *text)
+{
+    char *name = NULL;
+    for (struct comment at = {0}; comments_next(text, COMMENT_OPTION, &at);) {
+        if (strncmp(at.data, RELEASE_OPTION, strlen(RELEASE_OPTION)) == 0) {
+            g_free(name);
+            name = g_strndup(at.data + strlen(RELEASE_OPTION), (gsize)at.length - strlen(RELEASE_OPTION));
+        }
+    }
+    return name;
+}
+
 bool simulation_recorded_release(const struct record *record, enum zookeeper_version *release)
 {
-    g_autofree char *text = record_copy(record, record->run.scenario_text);
-    char *name = g_strrstr(text, RELEASE_COMMENT);
+    g_autofree char *name = release_in(statements_text(record_statements(record)));
     struct settings settings;
     settings_default(&settings);
     if (name != NULL) {
-        name += strlen(RELEASE_COMMENT);
-        name[strcspn(name, "\n")] = '\0';
         settings_set(&settings, SETTING_RELEASE, name);
     }
     *release = settings_version(&settings);
@@ -98,28 +110,23 @@ static struct pool_text flaw_names(struct record *record, const struct scenario 
     return text;
 }
 
-static void add_comment(GString *text, const char *setting, const char *value)
-{
-    bool is_in_line = text->len > 0 && text->str[text->len - 1] != '\n';
-    g_string_append_printf(text, "%s# --set %s=%s\n", is_in_line ? "\n" : "", setting, value);
-}
-
 /* What was given on the command line follows as a comment, so that the file tells all about the run. */
 static struct pool_text text_with_overrides(struct record *record, const struct scenario *scenario,
                                             const struct simulation_options *options)
 {
     const struct settings *settings = options->settings;
-    GString *text = g_string_new(scenario->text);
+    GString *text = g_string_new(scenario_text(scenario));
     for (size_t i = 0; settings != NULL && i < SETTING_COUNT; i++) {
         if (settings->given[i] && i != SETTING_RELEASE) {
             g_autofree char *value = setting_text((enum setting)i, settings->value[i]);
-            add_comment(text, setting_info((enum setting)i)->name, value);
+            comment_add(text, COMMENT_OPTION, "%s=%s", setting_info((enum setting)i)->name, value);
         }
     }
     enum zookeeper_version release;
     bool has_release = simulation_release(scenario, options, &release);
-    if (has_release || strstr(text->str, RELEASE_COMMENT) != NULL) {
-        add_comment(text, "release", has_release ? version_name(release) : "none");
+    g_autofree char *earlier = release_in(text->str);
+    if (has_release || earlier != NULL) {
+        comment_add(text, COMMENT_OPTION, RELEASE_OPTION "%s", has_release ? version_name(release) : "none");
     }
     struct pool_text pooled = record_string(record, text->str);
     g_string_free(text, TRUE);

@@ -7,8 +7,7 @@
 #include <string.h>
 
 #include "sim/plugin/exec/exec.h"
-#include "sim/scenario/program_line.h"
-#include "sim/scenario/role_file.h"
+#include "sim/scenario/statement_parts.h"
 #include "sim/words/output_folder.h"
 #include "sim/words/printable.h"
 
@@ -153,7 +152,8 @@ char *protocol_path_find(const char *file, const char *name)
 
 /* Several folders may have a file of that name.  The right one has the scenario that is most like the copy. */
 struct original {
-    const char *copy, *raw, *name;
+    GHashTable *copy; /* its lines */
+    const char *raw, *name;
     char *path; /* of the missing file */
     size_t shared;
 };
@@ -161,13 +161,15 @@ struct original {
 static void compare_with(struct original *original, const char *scenario, const char *path)
 {
     g_autofree char *text = NULL;
-    if (!g_file_get_contents(scenario, &text, NULL, NULL) || strstr(text, original->raw) == NULL) {
-        return;
-    }
-    g_auto(GStrv) lines = g_strsplit_set(text, "\n", -1);
+    g_autoptr(owned_statements) all = statements_new(g_file_get_contents(scenario, &text, NULL, NULL) ? text : "", 1);
     size_t shared = 1;
-    for (char **line = lines; *line != NULL; line++) {
-        shared += strstr(original->copy, *line) != NULL ? strlen(*line) : 0;
+    bool has_line = false;
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        has_line |= g_str_equal(line.raw, original->raw);
+        shared += g_hash_table_contains(original->copy, line.raw) ? strlen(line.raw) : 0;
+    }
+    if (!has_line) {
+        return;
     }
     if (shared > original->shared || (shared == original->shared && g_strcmp0(path, original->path) < 0)) {
         g_free(original->path);
@@ -197,7 +199,12 @@ char *protocol_path_advice(const char *file, const char *raw, const char *name)
         return g_strdup("");
     }
     bool has_copy = g_file_test(file, G_FILE_TEST_IS_REGULAR) && g_file_get_contents(file, &copy, NULL, NULL);
-    struct original original = {has_copy ? copy : "", raw, .name = name};
+    g_autoptr(owned_statements) all = statements_new(has_copy ? copy : "", 1);
+    g_autoptr(GHashTable) lines = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        g_hash_table_add(lines, g_strdup(line.raw));
+    }
+    struct original original = {lines, raw, .name = name};
     find_original(&original, library);
     g_autofree char *path = original.path, *top = real_folder(library);
     g_autofree char *real = path == NULL ? g_strdup("") : real_file(path);
@@ -265,22 +272,13 @@ static char *name_in(const char *file, const char *path)
 
 char *protocol_path_relocate(const char *text, const char *file)
 {
-    /* Under the address sanitizer, g_strsplit() takes quadratic time, and a schedule can be long. */
-    g_auto(GStrv) lines = g_strsplit_set(text, "\n", -1);
-    for (char **line = lines; *line != NULL; line++) {
-        const char *start = *line + (g_str_has_prefix(*line, "| ") ? 2 : 0);
-        const char *path = g_str_has_prefix(start, "protocol ") ? start + strlen("protocol ") : role_file_in(start);
-        g_autofree char *program = program_line_file(*line);
-        if (program != NULL) {
-            g_autofree char *name = name_in(file, program);
-            program_line_set_file(line, name);
-        } else if (path != NULL) {
-            g_autofree char *name = name_in(file, path);
-            g_autofree char *before = *line;
-            bool is_readable = strstr(name, " #") == NULL && strchr(name, '\n') == NULL; /* # begins a comment */
-            *line = g_strdup_printf("%.*s%s%s", (int)(path - before), before, *name == '#' ? "./" : "",
-                                    is_readable ? name : path);
+    g_autoptr(owned_statements) all = statements_new(text, 1);
+    struct scenario_editor *editor = editor_new(text);
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        g_autofree char *path = statement_file(&line), *name = path == NULL ? NULL : name_in(file, path);
+        if (name != NULL) {
+            statement_set_file(editor, &line, name);
         }
     }
-    return g_strjoinv("\n", lines);
+    return editor_finish(editor);
 }

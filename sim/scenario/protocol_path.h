@@ -28,7 +28,7 @@ char *protocol_path_in_python(const char *name);
 /* Returns the path of python/start/NAME.py beside `file` for the name start/NAME.c in a new string, or NULL. */
 char *protocol_path_find_translation(const char *file, const char *name);
 
-/* Returns a scenario or a schedule as it has to be written to `file`, in a new string.  `text` names its protocol from
+/* Returns a scenario as it has to be written to `file`, in a new string.  `text` names its protocol from
  * the working directory.  `file` is NULL where nobody knows it, as for standard output. */
 char *protocol_path_relocate(const char *text, const char *file);
 

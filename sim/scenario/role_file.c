@@ -35,12 +35,10 @@ static void check_names(struct scenario_line *line, uint32_t word, const struct 
 const struct plugin_program *role_file_take(struct scenario_line *line, const struct plugin_program *protocol)
 {
     uint32_t word = line->next;
-    line_take(line, "a file, such as store.c");
+    const char *name = line_take_rest(line, "a file, such as store.c");
     if (line->failed) {
         return NULL;
     }
-    const char *name = line->raw + line->words[word].column - 1; /* it may contain blanks */
-    line->next = line->count;
     g_autofree char *path =
         g_str_has_suffix(protocol->path, ".py") ? protocol_path_find_translation(line->file, name) : NULL;
     path = path != NULL ? path : protocol_path_find(line->file, name);
@@ -63,18 +61,4 @@ const struct plugin_program *role_file_take(struct scenario_line *line, const st
     }
     check_names(line, word, protocol, program);
     return line->failed ? NULL : program;
-}
-
-const char *role_file_in(const char *line)
-{
-    static const char *const words[] = {"nodes", NULL, NULL, "from"};
-    for (size_t i = 0; i < ARRAY_LENGTH(words); i++) {
-        line += strspn(line, " \t");
-        size_t length = strcspn(line, " \t#");
-        if (length == 0 || (words[i] != NULL && (length != strlen(words[i]) || strncmp(line, words[i], length) != 0))) {
-            return NULL;
-        }
-        line += length;
-    }
-    return line + strspn(line, " \t");
 }

@@ -12,7 +12,4 @@
 /* Takes the rest of the line, and loads that file.  Returns NULL if the line has failed. */
 const struct plugin_program *role_file_take(struct scenario_line *line, const struct plugin_program *protocol);
 
-/* Returns where the path begins in the text of such a line, or NULL for any other line. */
-const char *role_file_in(const char *line);
-
 #endif

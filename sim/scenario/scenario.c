@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "protocol/base/hash.h"
 #include "protocol/server/server.h"
 #include "sim/clients/script.h"
 #include "sim/scenario/program_line.h"
@@ -12,20 +11,18 @@
 #include "sim/scenario/scenario_mistakes.h"
 #include "sim/scenario/scenario_same.h"
 #include "sim/scenario/scenario_words.h"
-#include "sim/words/lookalike.h"
+#include "sim/scenario/statement_parts.h"
 #include "sim/words/text_file.h"
 
 /* Goes over the lines; `scenario` is what they make. */
 struct parser {
     const char *file;
-    uint64_t seed;
     bool only_faults; /* a line that begins with no timed statement is a fault */
     const struct scenario_vocabulary *vocabulary;
     struct scenario *scenario;
-    uint32_t *said_on;       /* by statement: its first line, or 0 */
-    GHashTable *occurrences; /* line text -> how often so far; only looked up */
-    uint32_t number;         /* of the present line */
-    char **ensemble;         /* the lines that `ensemble` stands for; NULL without it */
+    uint32_t said_on[STATEMENT_COUNT]; /* its first line, or 0 */
+    uint32_t number;                   /* of the present line */
+    struct statements *ensemble;       /* the lines that `ensemble` stands for; NULL without it */
     GError **error;
 };
 
@@ -39,11 +36,6 @@ static void clear_fault(void *fault)
 static void clear_expectation(void *expectation)
 {
     g_free(((struct expectation *)expectation)->name);
-}
-
-static void clear_line(void *line)
-{
-    g_free(((struct parsed_line *)line)->words);
 }
 
 static void clear_warning(void *warning)
@@ -73,7 +65,6 @@ static struct scenario *scenario_new(void)
     scenario->scripts = scripts_new();
     scenario->faults = array_of(sizeof(struct scenario_fault), clear_fault);
     scenario->expectations = array_of(sizeof(struct expectation), clear_expectation);
-    scenario->lines = array_of(sizeof(struct parsed_line), clear_line);
     scenario->script_lines = array_of(sizeof(struct script_line), NULL);
     scenario->warnings = array_of(sizeof(struct scenario_warning), clear_warning);
     scenario->explore_start = array_of(sizeof(char *), clear_text);
@@ -94,7 +85,6 @@ void scenario_free(struct scenario *scenario)
     g_array_free(scenario->scripts, TRUE);
     g_array_free(scenario->faults, TRUE);
     g_array_free(scenario->expectations, TRUE);
-    g_array_free(scenario->lines, TRUE);
     g_array_free(scenario->script_lines, TRUE);
     g_array_free(scenario->warnings, TRUE);
     g_array_free(scenario->explore_start, TRUE);
@@ -102,7 +92,7 @@ void scenario_free(struct scenario *scenario)
     scenario_inspection_clear(&scenario->inspection);
     g_free(scenario->name);
     g_free(scenario->origin);
-    g_free(scenario->text);
+    statements_free(scenario->statements);
     g_free(scenario->title);
     g_free(scenario);
 }
@@ -150,195 +140,87 @@ void scenario_shift_faults(struct scenario *scenario, int64_t shift_ns)
     scenario->run_for_ns += MAX(shift_ns, 0);
 }
 
-/* ---- choices --------------------------------------------------------------------------------------------------- */
-
-static uint32_t count_alternatives(const char *text)
-{
-    uint32_t count = 1;
-    for (; *text != '\0'; text++) {
-        count += *text == '|';
-    }
-    return count;
-}
-
-static char *alternative(const char *text, uint32_t index)
-{
-    char **all = g_strsplit(text, "|", -1);
-    char *one = g_strdup(all[index]);
-    g_strfreev(all);
-    return one;
-}
-
-/* How many lines the choices on this one stand for; 1 without any. */
-static uint64_t count_lines(struct scenario_line *line)
-{
-    uint64_t lines = 1;
-    for (uint32_t i = 0; i < line->count; i++) {
-        if (!line_begins_choice(line, i)) {
-            continue;
-        }
-        if (i + 1 == line->count || count_alternatives(line->words[i + 1].text) < 2) {
-            line_fail(line, i + 1, "expected alternatives, such as a|b|c");
-            return 1;
-        }
-        lines *= count_alternatives(line->words[i + 1].text);
-        if (lines > SCENARIO_CHOICES_MAX) {
-            line_fail_limit(line, i, SCENARIO_CHOICES_MAX, "combinations of choices on this line", "leave some out");
-            return 1;
-        }
-    }
-    return lines;
-}
-
-/* The line that combination `pick` stands for.  The caller frees its array of words. */
-static struct scenario_line choose_line(const struct scenario_line *line, uint64_t pick)
-{
-    struct scenario_line chosen = *line;
-    chosen.words = g_new0(struct word, line->count);
-    chosen.count = 0;
-    for (uint32_t i = 0; i < line->count; i++) {
-        if (!line_begins_choice(line, i)) {
-            chosen.words[chosen.count++] = line->words[i];
-            continue;
-        }
-        const char *alternatives = line->words[i + 1].text;
-        uint32_t count = count_alternatives(alternatives);
-        char *one = alternative(alternatives, (uint32_t)(pick % count));
-        size_t kept = strlen(line->words[i].text) - strlen("choose"); /* NAME= stays */
-        char *text = g_strdup_printf("%.*s%s", (int)kept, line->words[i].text, one);
-        uint32_t column = kept > 0 ? line->words[i].column : line->words[i + 1].column;
-        chosen.words[chosen.count++] = (struct word){g_string_chunk_insert(line->storage, text), column};
-        pick /= count;
-        g_free(text);
-        g_free(one);
-        i++;
-    }
-    return chosen;
-}
-
 /* ---- statements ------------------------------------------------------------------------------------------------ */
 
 const char *scenario_statement_names(const void *self, size_t index)
 {
     (void)self;
-    return index < statement_count ? statements[index].name : NULL;
-}
-
-static const struct statement *find_statement(const char *name)
-{
-    for (size_t i = 0; i < statement_count; i++) {
-        if (strcmp(statements[i].name, name) == 0) {
-            return &statements[i];
-        }
-    }
-    return NULL;
+    const char *name, *syntax, *help;
+    return scenario_word(index, &name, &syntax, &help) ? name : NULL;
 }
 
 static void parse_statement(struct parser *parser, struct scenario_line *line, struct scenario *scenario)
 {
-    const struct statement *statement = find_statement(line_peek(line));
-    if (parser->only_faults && (statement == NULL || statement->duty != DUTY_FAULT)) {
+    line->next = 0;
+    if (parser->only_faults && (statement_info(line->kind)->duty != DUTY_FAULT || line->kind == STATEMENT_THEN)) {
         scenario_parse_fault(line, scenario);
         line_end(line);
         return;
     }
     const char *name = line_take(line, "a statement");
-    if (statement == NULL) {
+    if (line->kind == STATEMENT_UNKNOWN) {
         line_fail_unknown(line, 0, "word", name, scenario_statement_names, NULL);
         return;
     }
     if (scenario == parser->scenario) {
-        uint32_t *said = &parser->said_on[statement - statements];
-        if (*said != 0 && !statement->may_repeat) {
+        uint32_t *said = &parser->said_on[line->kind];
+        if (*said != 0 && !statement_has(line->kind, LINE_REPEATS)) {
             line_fail(line, 0, "'%s' is already on line %u", name, *said);
             return;
         }
         *said = *said == 0 ? line->number : *said;
     }
-    statement->parse(line, scenario);
+    scenario_parse_statement(line, scenario);
     line_end(line);
 }
 
-/* A stream that depends on the line's own words and on how often they occurred before, not on other lines. */
-static void seed_line(struct parser *parser, struct scenario_line *line)
-{
-    char *plain = g_strdup(line->raw);
-    text_plain_blanks(plain); /* also in data: the kind of blank must not change a draw */
-    uintptr_t before = (uintptr_t)g_hash_table_lookup(parser->occurrences, plain);
-    uint64_t hash = hash_mix(hash_mix(HASH_START, parser->seed), before);
-    random_seed(&line->random, hash_finish(hash_octets(hash, plain, strlen(plain))));
-    g_hash_table_insert(parser->occurrences, plain, (gpointer)(before + 1));
-}
-
 /* All alternatives have to be right, whichever one is drawn. */
-static void check_alternatives(struct parser *parser, const struct scenario_line *line, uint64_t count)
+static void check_alternatives(struct parser *parser, struct scenario_line written)
 {
-    for (uint64_t pick = 0; pick < count && *parser->error == NULL; pick++) {
+    written.storage = NULL;
+    line_split(&written);
+    uint64_t count = line_count_choices(&written);
+    for (uint64_t pick = 0; count > 1 && pick < count && *parser->error == NULL; pick++) {
         struct scenario *scratch = scenario_new();
-        struct scenario_line chosen = choose_line(line, pick);
+        scratch->settings = parser->scenario->settings; /* what some lines need before them */
+        scratch->plugins.program = parser->scenario->plugins.program;
+        scratch->inspection.is_on = parser->scenario->inspection.is_on;
+        struct scenario_line chosen = line_choose(&written, pick);
         parse_statement(parser, &chosen, scratch);
         scenario_free(scratch);
         g_free(chosen.words);
     }
+    line_clear(&written);
 }
 
-static void parse_line(struct parser *parser, const char *start, size_t length)
+static void parse_line(struct parser *parser, struct scenario_line line)
 {
-    length = line_stripped_length(start, length);
-    char *raw = g_strndup(start, length);
-    struct scenario_line line = {
-        .file = parser->file,
-        .raw = raw,
-        .number = ++parser->number,
-        .end_column = 1,
-        .vocabulary = parser->vocabulary,
-        .commit = &parser->scenario->commit,
-        .plugins = &parser->scenario->plugins,
-        .members = &parser->scenario->members,
-        .datacenters = &parser->scenario->datacenters,
-        .error = parser->error,
-    };
-    if (length > SCENARIO_LINE_OCTETS_MAX && !line_may_have_data(raw)) {
+    line.file = parser->file;
+    line.vocabulary = parser->vocabulary;
+    line.commit = &parser->scenario->commit;
+    line.plugins = &parser->scenario->plugins;
+    line.members = &parser->scenario->members;
+    line.datacenters = &parser->scenario->datacenters;
+    line.error = parser->error;
+    if (strlen(line.raw) > SCENARIO_LINE_OCTETS_MAX && !statement_has(line.kind, LINE_LONG)) {
         line.end_column = SCENARIO_LINE_OCTETS_MAX;
-        line_fail_limit(&line, 0, SCENARIO_LINE_OCTETS_MAX, "bytes in a line",
+        line_fail_limit(&line, line.count, SCENARIO_LINE_OCTETS_MAX, "bytes in a line",
                         "only 'script' and 'expect' may be longer");
+    } else if (strstr(line.raw, "choose") != NULL) {
+        check_alternatives(parser, line);
     }
-    line_split(&line);
-    uint64_t alternatives = line.failed ? 1 : count_lines(&line);
-    if (!line.failed && line.count > 0) {
-        seed_line(parser, &line);
-        if (alternatives > 1) {
-            check_alternatives(parser, &line, alternatives);
-        }
-        struct scenario_line chosen = choose_line(&line, random_below(&line.random, alternatives));
-        guint faults = parser->scenario->faults->len, scripts = parser->scenario->scripts->len;
-        if (*parser->error == NULL) {
-            parse_statement(parser, &chosen, parser->scenario);
-        }
-        if (*parser->error == NULL && !parser->only_faults) {
-            /* `then` has the duty of what it adds. */
-            enum duty duty = parser->scenario->faults->len > faults     ? DUTY_FAULT
-                             : parser->scenario->scripts->len > scripts ? DUTY_SCRIPT
-                                                                        : find_statement(chosen.words[0].text)->duty;
-            struct parsed_line parsed = {line.number, duty, NULL};
-            line.next = line.count;
-            parsed.words = parsed.duty == DUTY_FAULT ? line_text(&line, 0) : NULL;
-            g_array_append_val(parser->scenario->lines, parsed);
-        }
-        if (*parser->error == NULL && strcmp(chosen.words[0].text, "ensemble") == 0) {
-            parser->ensemble = scenario_ensemble_lines(&chosen, parser->scenario);
-        }
-        g_free(chosen.words);
+    if (*parser->error == NULL) {
+        line.words = g_memdup2(line.words, line.count * sizeof *line.words); /* some parse functions change them */
+        parse_statement(parser, &line, parser->scenario);
+        g_free(line.words);
     }
-    line_clear(&line);
-    g_free(raw);
 }
 
 /* ---- the whole ------------------------------------------------------------------------------------------------- */
 
 static uint32_t line_of(const struct parser *parser, const char *statement)
 {
-    return parser->said_on[find_statement(statement) - statements];
+    return parser->said_on[statement_named(statement, strlen(statement))];
 }
 
 static void fail_on(struct parser *parser, const char *statement, const char *message)
@@ -493,56 +375,41 @@ static void check_plugins(struct parser *parser)
 /* Parses either the settings among the ensemble's lines or the others, as if they all stood on the line `ensemble`. */
 static void parse_ensemble(struct parser *parser, bool settings)
 {
-    uint32_t number = parser->number;
-    for (char **text = parser->ensemble; text != NULL && *text != NULL && *parser->error == NULL; text++) {
-        if (g_str_has_prefix(*text, "set ") != settings || scenario_ensemble_is_overridden(*text, parser->scenario)) {
+    struct scenario_line line = {0};
+    while (parser->ensemble != NULL && *parser->error == NULL &&
+           statements_next(parser->ensemble, STATEMENT_ANY, &line)) {
+        enum setting setting;
+        if ((line.kind == STATEMENT_SET) != settings ||
+            (statement_setting(&line, &setting) && settings && parser->scenario->settings.given[setting])) {
             continue;
         }
-        parser->number = line_of(parser, "ensemble") - 1;
-        parse_line(parser, *text, strlen(*text));
+        line.number = parser->said_on[STATEMENT_ENSEMBLE];
+        parse_line(parser, line);
         if (*parser->error != NULL) {
             g_autofree char *message = (*parser->error)->message;
-            (*parser->error)->message = g_strdup_printf("%s (the file gives '%.100s')", message, *text);
+            (*parser->error)->message = g_strdup_printf("%s (the file gives '%.100s')", message, line.raw);
         }
     }
-    parser->number = number;
 }
 
-static void parse_next(struct parser *parser, const char *start, size_t length)
+static void parse_all(struct parser *parser, struct statements *all)
 {
-    parse_line(parser, start, length);
-    if (parser->ensemble != NULL && line_of(parser, "ensemble") == parser->number) {
-        parse_ensemble(parser, false);
+    for (struct scenario_line line = {0}; *parser->error == NULL && statements_next(all, STATEMENT_ANY, &line);) {
+        parser->number = line.number;
+        parse_line(parser, line);
+        if (*parser->error == NULL && line.kind == STATEMENT_ENSEMBLE) {
+            g_autofree char *lines = scenario_ensemble_lines(parser->scenario->statements);
+            parser->ensemble = statements_new(lines != NULL ? lines : "", 0);
+            parse_ensemble(parser, false);
+        }
     }
-}
-
-static void parse_text(struct parser *parser, const char *text)
-{
-    while (*text != '\0' && *parser->error == NULL) {
-        size_t length = strcspn(text, "\n");
-        parse_next(parser, text, length);
-        text += length + (text[length] != '\0');
-    }
+    parser->number = *parser->error == NULL ? statements_line_count(all) : parser->number;
 }
 
 static struct parser parser_new(const struct scenario_source *source, struct scenario *scenario, GError **error)
 {
     return (struct parser){
-        .file = source->name,
-        .seed = source->seed,
-        .vocabulary = source->vocabulary,
-        .scenario = scenario,
-        .said_on = g_new0(uint32_t, statement_count),
-        .occurrences = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
-        .error = error,
-    };
-}
-
-static void parser_clear(struct parser *parser)
-{
-    g_strfreev(parser->ensemble);
-    g_hash_table_unref(parser->occurrences);
-    g_free(parser->said_on);
+        .file = source->name, .vocabulary = source->vocabulary, .scenario = scenario, .error = error};
 }
 
 static struct scenario *scenario_of(const struct scenario_source *source)
@@ -550,7 +417,7 @@ static struct scenario *scenario_of(const struct scenario_source *source)
     struct scenario *scenario = scenario_new();
     scenario->name = g_strdup(source->name);
     scenario->origin = g_strdup(source->name);
-    scenario->text = g_strdup(source->text); /* a query rule adds to it */
+    scenario->statements = statements_new(source->text, source->seed);
     return scenario;
 }
 
@@ -566,13 +433,12 @@ char *scenario_decode(const char *name, const char *octets, size_t length, GErro
     return clean;
 }
 
-uint32_t scenario_try_lines(const struct scenario_source *source, char *const *lines, uint32_t count, GError **error)
+uint32_t scenario_try_lines(const struct scenario_source *source, const char *lines, GError **error)
 {
     struct parser parser = parser_new(source, scenario_of(source), error);
-    for (uint32_t i = 0; i < count && *error == NULL; i++) {
-        parse_next(&parser, lines[i], strlen(lines[i]));
-    }
-    parser_clear(&parser);
+    g_autoptr(owned_statements) all = statements_new(lines, source->seed);
+    parse_all(&parser, all);
+    statements_free(parser.ensemble);
     scenario_free(parser.scenario);
     return *error == NULL ? 0 : parser.number;
 }
@@ -581,7 +447,7 @@ struct scenario *scenario_parse_source(const struct scenario_source *source, uin
 {
     GError *problem = NULL;
     struct parser parser = parser_new(source, scenario_of(source), &problem);
-    parse_text(&parser, source->text);
+    parse_all(&parser, parser.scenario->statements);
     *wrong = problem == NULL ? 0 : parser.number;
     parse_ensemble(&parser, true); /* last, so that the scenario's own settings win wherever they stand */
     if (problem == NULL) {
@@ -593,7 +459,7 @@ struct scenario *scenario_parse_source(const struct scenario_source *source, uin
     if (problem == NULL) {
         check_plugins(&parser);
     }
-    parser_clear(&parser);
+    statements_free(parser.ensemble);
     if (problem == NULL) {
         scenario_chaos_draw_run(parser.scenario, source->seed);
         parser.scenario->longer_ns = MAX(parser.scenario->added_end_ns - parser.scenario->run_for_ns, 0);
@@ -623,9 +489,9 @@ bool scenario_add_fault(struct scenario *scenario, const char *text, uint64_t se
     guint before = scenario->faults->len;
     g_autofree char *clean = scenario_decode(parser.file, text, strlen(text), &problem);
     if (clean != NULL) {
-        parse_line(&parser, clean, strlen(g_strchomp(clean)));
+        g_autoptr(owned_statements) all = statements_new(g_strdelimit(clean, "\n", ' '), seed);
+        parse_all(&parser, all);
     }
-    parser_clear(&parser);
     if (problem != NULL) {
         g_propagate_error(error, problem);
         return false;

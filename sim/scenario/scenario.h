@@ -28,11 +28,10 @@
 #include "sim/scenario/scenario_members.h"
 #include "sim/scenario/scenario_plugins.h"
 #include "sim/time/setting.h"
-#include "sim/words/scenario_line.h"
+#include "sim/words/statements.h"
 #include "sim/world/fault.h"
 
 #define SCENARIO_OCTETS_MAX (16U << 20)
-#define SCENARIO_CHOICES_MAX 64U /* combinations on one line */
 #define SCENARIO_FAULTS_MAX 10000U
 #define SCENARIO_SELECTORS_MAX 128U
 
@@ -144,28 +143,6 @@ struct expectation {
     uint32_t line;
 };
 
-/* What a line has to do in a run, or else the run has a gap (sim/run/account.h).  Each statement has one. */
-enum duty {
-    DUTY_NONE,  /* it only describes the run */
-    DUTY_CHECK, /* its verdict says whether it had something to check */
-    DUTY_FAULT,
-    DUTY_POINT,
-    DUTY_CHAOS,
-    DUTY_QUORUM,
-    DUTY_QUIET,
-    DUTY_WORKLOAD,
-    DUTY_SCRIPT,
-    DUTY_ASK,
-    DUTY_PROGRAM,
-    DUTY_COUNT,
-};
-
-struct parsed_line {
-    uint32_t number;
-    enum duty duty;
-    char *words; /* of a fault, with single blanks; otherwise NULL */
-};
-
 /* What one line has added to a script.  A part of a multi counts as a request, and a pause does not. */
 struct script_line {
     uint32_t script; /* its index */
@@ -181,9 +158,9 @@ struct scenario_warning {
 };
 
 struct scenario {
-    char *name;   /* for messages and the record */
-    char *origin; /* as given to the parser; the paths in the text are relative to it */
-    char *text;   /* the whole of it */
+    char *name;                    /* for messages and the record */
+    char *origin;                  /* as given to the parser; the paths in the text are relative to it */
+    struct statements *statements; /* with the whole text; NULL while the parser tries an alternative of a choice */
     char *title;
     struct settings settings;
     GArray *workloads;       /* struct workload_setting */
@@ -191,7 +168,6 @@ struct scenario {
     GArray *faults;          /* struct scenario_fault */
     GArray *expectations;    /* struct expectation */
     uint32_t expected_count; /* of those that sim/words/expected.h describes */
-    GArray *lines;           /* struct parsed_line */
     GArray *script_lines;    /* struct script_line */
     GArray *warnings;        /* struct scenario_warning */
     uint32_t accept_line;    /* of `set accept`, or 0 */
@@ -226,6 +202,12 @@ struct scenario {
     uint32_t simulation;         /* the version of the simulation that those seeds were found with; 0: not said */
     int64_t available_within_ns; /* 0: the guarantee's default */
 };
+
+/* To store it, or to parse it again.  Whoever wants to know what it says asks the statements. */
+static inline const char *scenario_text(const struct scenario *scenario)
+{
+    return statements_text(scenario->statements);
+}
 
 /* Whether `seeds` names it; without that line, every seed is meant. */
 static inline bool scenario_is_about_seed(const struct scenario *scenario, uint64_t seed)
@@ -263,9 +245,6 @@ void scenario_remove_flaws(struct scenario *scenario);
 
 /* Moves the faults that have a time after the start.  If they come later, so do the quiet phase and the end. */
 void scenario_shift_faults(struct scenario *scenario, int64_t shift_ns);
-
-/* The words of the language, for listings; false after the last. */
-bool scenario_word(size_t index, const char **name, const char **syntax, const char **help);
 
 /* What an operation of a script looks like, by index; NULL after the last. */
 const char *scenario_script_form(size_t index);

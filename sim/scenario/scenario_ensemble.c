@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "sim/scenario/zoo_cfg.h"
+#include "sim/words/data_comments.h"
 #include "sim/words/printable.h"
 #include "sim/words/properties.h"
-#include "sim/words/query_text.h"
 #include "sim/words/shell_word.h"
 
 static void tell(const char *path, const struct zoo_cfg *cfg)
@@ -43,12 +43,6 @@ static const char *read_once(const char *path, GError **error)
     return lines;
 }
 
-/* The name may contain blanks. */
-static const char *name_in(const struct scenario_line *line)
-{
-    return line->raw + line->words[1].column - 1;
-}
-
 char *scenario_find_beside(const char *scenario_file, const char *name)
 {
     g_autofree char *folder = g_path_get_dirname(scenario_file);
@@ -59,16 +53,14 @@ char *scenario_find_beside(const char *scenario_file, const char *name)
 
 void scenario_parse_ensemble(struct scenario_line *line, struct scenario *scenario)
 {
-    line_take(line, "a file, such as zoo.cfg");
-    if (scenario->text == NULL) { /* the parser tries an alternative */
-        line_fail(line, 1, "'ensemble' cannot leave its file to 'choose'; name one");
+    const char *name = line_take_rest(line, "a file, such as zoo.cfg");
+    if (scenario->statements == NULL) {
+        line_fail(line, 0, "'ensemble' cannot be left to 'choose'; write the line out");
     }
     if (line->failed) {
         return;
     }
-    line->next = line->count;
-    const char *name = name_in(line);
-    g_autofree char *kept = marked_text_find(scenario->text, ENSEMBLE_TEXT_MARK, name);
+    g_autofree char *kept = comments_file(scenario_text(scenario), COMMENT_ENSEMBLE, name);
     if (kept != NULL) {
         return;
     }
@@ -82,10 +74,9 @@ void scenario_parse_ensemble(struct scenario_line *line, struct scenario *scenar
         line->failed = true; /* the error names its place in that file */
         return;
     }
-    GString *text = g_string_new(scenario->text);
-    marked_text_add(text, ENSEMBLE_TEXT_MARK, name, lines);
-    g_free(scenario->text);
-    scenario->text = g_string_free(text, FALSE);
+    g_autoptr(GString) text = g_string_new(NULL);
+    comments_add_file(text, COMMENT_ENSEMBLE, name, lines);
+    statements_append(scenario->statements, text->str);
 }
 
 bool scenario_add_apache(GString *text, const char *path, GError **error)
@@ -111,8 +102,8 @@ void scenario_parse_apache(struct scenario_line *line, struct scenario *scenario
         return;
     }
     if (line->next < line->count) { /* it has blanks */
-        name = line->raw + line->words[word].column - 1;
-        line->next = line->count;
+        line->next = word;
+        name = line_take_rest(line, "a path");
     }
     g_autofree char *path = scenario_find_beside(line->file, name);
     if (settings_set(&scenario->settings, SETTING_APACHE, path != NULL ? path : name) != SETTING_OK) {
@@ -120,18 +111,12 @@ void scenario_parse_apache(struct scenario_line *line, struct scenario *scenario
     }
 }
 
-char **scenario_ensemble_lines(const struct scenario_line *line, const struct scenario *scenario)
+char *scenario_ensemble_lines(struct statements *all)
 {
-    g_autofree char *lines = marked_text_find(scenario->text, ENSEMBLE_TEXT_MARK, name_in(line));
-    return g_strsplit_set(lines == NULL ? "" : lines, "\n", -1);
-}
-
-bool scenario_ensemble_is_overridden(const char *text, const struct scenario *scenario)
-{
-    g_auto(GStrv) words = g_strsplit_set(text, " ", 3);
-    enum setting setting;
-    return g_strv_length(words) == 3 && strcmp(words[0], "set") == 0 && setting_find(words[1], &setting) &&
-           scenario->settings.given[setting];
+    struct scenario_line line = {0};
+    return statements_next(all, STATEMENT_ENSEMBLE, &line)
+               ? comments_file(statements_text(all), COMMENT_ENSEMBLE, line_take_rest(&line, "a file"))
+               : NULL;
 }
 
 void scenario_ensemble_advise(const char *path, const char *octets, gsize length, GError **error)

@@ -13,11 +13,8 @@
 /* A process reads each file once, and then prints its ignored keys and its remarks on stderr. */
 void scenario_parse_ensemble(struct scenario_line *line, struct scenario *scenario);
 
-/* Returns the lines that this parsed statement stands for.  Free them with g_strfreev(). */
-char **scenario_ensemble_lines(const struct scenario_line *line, const struct scenario *scenario);
-
-/* Whether one of those lines sets what the scenario has set itself. */
-bool scenario_ensemble_is_overridden(const char *text, const struct scenario *scenario);
+/* Returns the lines that the parsed statement stands for in a new string, or NULL if there is none. */
+char *scenario_ensemble_lines(struct statements *all);
 
 /* If a file that is no scenario looks like ZooKeeper's configuration, replaces the error by what to do with it. */
 void scenario_ensemble_advise(const char *path, const char *octets, gsize length, GError **error);

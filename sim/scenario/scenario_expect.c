@@ -65,7 +65,6 @@ static char *take_expected(struct scenario_line *line, struct scenario *scenario
     struct expected expected;
     enum expectation_kind kind = expectation->kind;
     uint32_t word = line->next;
-    scenario_refuse_choice(line, "this expectation");
     expected_read(line, &expected);
     if (!line->failed && *expected.node != '\0') {
         read_node(line, word, &expected, expectation);

@@ -4,6 +4,7 @@
 
 #include "protocol/base/ensure.h"
 #include "sim/words/scenario_line.h"
+#include "sim/words/statements.h"
 
 #define TRIALS_MAX 48U             /* for one wrong line */
 #define HINT_OCTETS_MAX 1000U      /* nobody would copy a longer line from a message */
@@ -159,9 +160,11 @@ static char *tidy(const char *line)
 
 static char *end_of_faults(const char *text)
 {
-    g_auto(GStrv) quiet = groups_of("^[ \\t]*quiet[ \\t]+from[ \\t]+(\\w+)", text);
-    g_auto(GStrv) run = groups_of("^[ \\t]*run[ \\t]+for[ \\t]+(\\w+)", text);
-    return g_strdup(quiet != NULL ? quiet[1] : run != NULL ? run[1] : "10s");
+    g_autoptr(owned_statements) all = statements_new(text, 1);
+    struct scenario_line line = {0};
+    bool has_end = statements_next(all, STATEMENT_QUIET, &line) || statements_next(all, STATEMENT_RUN, &line);
+    const char *time = has_end && line.count > 2 ? line.words[2].text : "10s";
+    return g_strndup(time, strspn(time, G_CSET_DIGITS G_CSET_a_2_z));
 }
 
 /* The line with the name that its error suggests; NULL if it suggests none. */

@@ -12,28 +12,38 @@ struct draft {
     uint32_t wrong; /* the number of the line at hand */
 };
 
-#define NAMES_NODES                                                                                                    \
-    "at|then|every|when|whenever|datacenter|latency|groups|weight|script|ask|always|sometimes|expect|explore"
-
-/* A statement that brings in names, and the lines that may use them. */
-static const struct {
-    const char *statement, *users;
-} declarations[] = {
-    {"protocol", "^\\s*(" NAMES_NODES "|sanitize|nodes|datagrams|rarely|set|flaw)\\b"},
-    {"program", "^\\s*(" NAMES_NODES ")\\b"},
-    {"nodes", "^\\s*(" NAMES_NODES ")\\b"},
-    {"ensemble", "^\\s*(" NAMES_NODES ")\\b"},
-    {"member", "^\\s*(" NAMES_NODES ")\\b"},
-    {"candidates", "\\b[A-Z]\\b"},
-    {"atomic-commit", "^\\s*(" NAMES_NODES ")\\b"},
-    {"datacenter", "^\\s*latency\\b|\\S\\s+datacenter\\b"},
-    {"always", "^\\s*expect\\b.*\\balways\\b"},
-};
-
 static void put_line(struct draft *draft, uint32_t number, const char *line)
 {
     g_free(draft->lines[number - 1]);
     draft->lines[number - 1] = g_strdup(line);
+}
+
+/* Parses the first `count` lines, and returns the number of the first that fails, or 0. */
+static uint32_t try_lines(const struct draft *draft, uint32_t count, GError **error)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    for (uint32_t i = 0; i < count; i++) {
+        g_string_append_c(g_string_append(text, draft->lines[i]), '\n');
+    }
+    return scenario_try_lines(&draft->source, text->str, error);
+}
+
+/* Whether the line may use a name that a statement of this kind brings in. */
+static bool may_use(const char *line, enum statement_kind declaration)
+{
+    enum statement_kind kind = line_first_kind(line);
+    if (declaration == STATEMENT_PROTOCOL || declaration == STATEMENT_PROGRAM || declaration == STATEMENT_NODES ||
+        declaration == STATEMENT_ENSEMBLE || declaration == STATEMENT_MEMBER ||
+        declaration == STATEMENT_ATOMIC_COMMIT) {
+        bool needs_protocol = statement_has(kind, LINE_OWN_NAMES) || kind == STATEMENT_SANITIZE ||
+                              kind == STATEMENT_NODES || kind == STATEMENT_DATAGRAMS || kind == STATEMENT_RARELY;
+        return statement_has(kind, LINE_NAMES_NODES) || (declaration == STATEMENT_PROTOCOL && needs_protocol);
+    }
+    if (declaration == STATEMENT_DATACENTER) {
+        return kind == STATEMENT_LATENCY || (kind != STATEMENT_DATACENTER && strstr(line, "datacenter") != NULL);
+    }
+    return (declaration == STATEMENT_CANDIDATES && g_regex_match_simple("\\b[A-Z]\\b", line, G_REGEX_RAW, 0)) ||
+           (declaration == STATEMENT_ALWAYS && kind == STATEMENT_EXPECT && strstr(line, "always") != NULL);
 }
 
 /* Their errors might only follow from the wrong line, which has no hint to stand in for it. */
@@ -41,16 +51,10 @@ static void leave_out_users(struct draft *draft, const char *wrong)
 {
     wrong += strspn(wrong, " \t");
     g_autofree char *word = g_strndup(wrong, strcspn(wrong, " \t:="));
-    const char *statement = nearest_name(word, scenario_statement_names, NULL);
-    for (size_t i = 0; i < ARRAY_LENGTH(declarations); i++) {
-        if (g_strcmp0(statement, declarations[i].statement) != 0) {
-            continue;
-        }
-        g_autoptr(GRegex) users = g_regex_new(declarations[i].users, G_REGEX_RAW, 0, NULL);
-        for (uint32_t number = draft->wrong + 1; number <= draft->count; number++) {
-            if (g_regex_match(users, draft->lines[number - 1], 0, NULL)) {
-                put_line(draft, number, "");
-            }
+    const char *name = nearest_name(word, scenario_statement_names, NULL);
+    for (uint32_t number = draft->wrong + 1; name != NULL && number <= draft->count; number++) {
+        if (may_use(draft->lines[number - 1], line_first_kind(name))) {
+            put_line(draft, number, "");
         }
     }
 }
@@ -60,8 +64,7 @@ static char *try_line(void *self, const char *line)
     struct draft *draft = self;
     g_autoptr(GError) error = NULL;
     put_line(draft, draft->wrong, line);
-    return scenario_try_lines(&draft->source, draft->lines, draft->wrong, &error) == 0 ? NULL
-                                                                                       : g_strdup(error->message);
+    return try_lines(draft, draft->wrong, &error) == 0 ? NULL : g_strdup(error->message);
 }
 
 /* The line to write takes the place of a list of names, and of a similar name that it does not use. */
@@ -104,7 +107,7 @@ static char *report_of(struct draft *draft, GError *error)
         }
         add_mistake(draft, error->message, report);
         g_clear_error(&error);
-        draft->wrong = scenario_try_lines(&draft->source, draft->lines, draft->count, &error);
+        draft->wrong = try_lines(draft, draft->count, &error);
     }
     if (error != NULL) {
         g_string_append_printf(report, "\n%s:%u:1: more mistakes follow; fix the first %u and try again",

@@ -9,6 +9,7 @@
 #include "sim/scenario/role_file.h"
 #include "sim/scenario/scenario_plugin_words.h"
 #include "sim/scenario/scenario_words.h"
+#include "sim/scenario/statement_parts.h"
 #include "sim/words/rule.h"
 
 /* ---- which file
@@ -18,15 +19,13 @@ void scenario_parse_protocol(struct scenario_line *line, struct scenario *scenar
 {
     GError *problem = NULL;
     uint32_t word = line->next;
-    line_take(line, "a file, such as echo.c");
+    const char *name = line_take_rest(line, "a file, such as echo.c");
     if (exec_has_programs(scenario->plugins.program)) {
         line_fail(line, 0, PROGRAM_BESIDE_PROTOCOL);
     }
     if (line->failed) {
         return;
     }
-    const char *name = line->raw + line->words[word].column - 1; /* it may contain blanks */
-    line->next = line->count;
     char *path = protocol_path_find(line->file, name);
     char *first = path == NULL ? protocol_path_find(line->file, line->words[word].text) : NULL;
     if (first != NULL) {
@@ -197,7 +196,7 @@ static struct ask_entry take_wish(struct scenario_line *line, struct scenario_pl
     if (exec_has_programs(plugins->program)) {
         program_operations_add(line, plugins);
     }
-    int operation = take_name(line, &line->plugins->program->operations, "operation");
+    int operation = take_name(line, &plugins->program->operations, "operation");
     for (unsigned count = 0; !is_last && line_peek(line) != NULL; count++) {
         if (count == PLUGIN_ARGUMENTS_MAX) {
             line_fail_limit(line, line->next, PLUGIN_ARGUMENTS_MAX, "arguments",
@@ -394,16 +393,15 @@ bool scenario_take_plugin_setting(struct scenario_line *line, const char *name, 
 
 static void say_in_text(struct scenario *scenario, const char *statement, const char *name, const char *value)
 {
-    char *text = g_strdup_printf("%s\n%s %s %s\n", scenario->text, statement, name, value);
-    g_free(scenario->text);
-    scenario->text = text;
+    g_autofree char *line = g_strjoin(" ", statement, name, value, NULL);
+    statements_append(scenario->statements, line);
 }
 
 bool scenario_plugins_add_flaw(struct scenario *scenario, const char *name)
 {
     bool ok = switch_on(scenario->plugins.program, name, scenario);
     if (ok) {
-        say_in_text(scenario, "flaw", name, "");
+        say_in_text(scenario, "flaw", name, NULL);
     }
     return ok;
 }
@@ -424,9 +422,8 @@ bool scenario_plugins_set(struct scenario *scenario, const char *name, const cha
 void scenario_plugins_say_sanitized(struct scenario *scenario)
 {
     const struct plugin_program *program = scenario->plugins.program;
-    if (program != NULL && program->is_sanitized &&
-        !g_regex_match_simple("^\\s*sanitize\\b", scenario->text, G_REGEX_MULTILINE | G_REGEX_RAW, 0)) {
-        say_in_text(scenario, "sanitize", "", "");
+    if (program != NULL && program->is_sanitized && !statements_have(scenario->statements, STATEMENT_SANITIZE)) {
+        statements_append(scenario->statements, "sanitize");
     }
 }
 
@@ -453,24 +450,20 @@ static const char *next_role_file(const struct scenario_plugins *plugins, uint32
 
 char *scenario_plugins_text(const struct scenario *scenario)
 {
+    const struct plugin_program *program = scenario->plugins.program;
+    struct scenario_editor *editor = editor_new(scenario_text(scenario));
     uint32_t seat = 0, role = 0;
-    char **lines = g_strsplit(scenario->text, "\n", -1);
-    for (char **line = lines; scenario->plugins.program != NULL && *line != NULL; line++) {
-        const char *start = *line + strspn(*line, " \t");
-        g_autofree char *named = program_line_file(*line);
-        if (named != NULL) {
-            g_autofree char *absolute = program_line_of(scenario->plugins.program, role++, 1);
-            g_autofree char *file = program_line_file(absolute);
-            program_line_set_file(line, file);
-        } else if (strncmp(start, "protocol", 8) == 0 && strchr(" \t", start[8]) != NULL) {
-            g_free(*line);
-            *line = g_strdup_printf("protocol %s", scenario->plugins.program->full_path);
-        } else if ((start = role_file_in(*line)) != NULL) {
-            g_autofree char *before = *line;
-            *line = g_strdup_printf("%.*s%s", (int)(start - before), before, next_role_file(&scenario->plugins, &seat));
+    struct scenario_line line = {0};
+    while (program != NULL && statements_next(scenario->statements, STATEMENT_ANY, &line)) {
+        g_autofree char *named = statement_file(&line);
+        if (line.kind == STATEMENT_PROGRAM) {
+            g_autofree char *absolute = program_line_of(program, role++, 1), *file = program_line_file(absolute);
+            statement_set_file(editor, &line, file);
+        } else if (named != NULL) {
+            statement_set_file(editor, &line,
+                               line.kind == STATEMENT_PROTOCOL ? program->full_path
+                                                               : next_role_file(&scenario->plugins, &seat));
         }
     }
-    char *text = g_strjoinv("\n", lines);
-    g_strfreev(lines);
-    return text;
+    return editor_finish(editor);
 }

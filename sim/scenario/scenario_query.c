@@ -5,7 +5,7 @@
 #include "sim/scenario/protocol_path.h"
 #include "sim/scenario/scenario_same.h"
 #include "sim/store/query.h"
-#include "sim/words/query_text.h"
+#include "sim/words/data_comments.h"
 #include "sim/words/text_file.h"
 
 static void check_size(struct scenario_line *line, uint32_t word, const char *sql)
@@ -39,23 +39,22 @@ static void add_file(struct scenario_line *line, uint32_t word, struct scenario 
         return;
     }
     check_size(line, word, sql);
-    GString *text = g_string_new(scenario->text);
-    query_text_add(text, name, sql);
-    g_free(scenario->text);
-    scenario->text = g_string_free(text, FALSE);
+    g_autoptr(GString) text = g_string_new(NULL);
+    comments_add_file(text, COMMENT_QUERY, name, sql);
+    statements_append(scenario->statements, text->str);
 }
 
 void scenario_take_query(struct scenario_line *line, uint32_t word, struct scenario *scenario)
 {
-    if (scenario->text == NULL) { /* the parser tries an alternative */
+    if (scenario->statements == NULL) {
         line_fail(line, word, "a query rule cannot leave a word to 'choose'; write the rule out");
         return;
     }
     const char *name = line->words[word].text;
-    g_autofree char *sql = query_text_find(scenario->text, name);
+    g_autofree char *sql = comments_query(scenario_text(scenario), name);
     if (sql == NULL) {
         add_file(line, word, scenario);
-        sql = query_text_find(scenario->text, name);
+        sql = comments_query(scenario_text(scenario), name);
     }
     g_autoptr(GError) problem = NULL;
     const struct query *query = line->failed ? NULL : query_prepare(sql == NULL ? "" : sql, &problem);
@@ -67,25 +66,7 @@ void scenario_take_query(struct scenario_line *line, uint32_t word, struct scena
     }
 }
 
-struct reading {
-    const char *path;
-    struct scenario *scenario; /* has only its text */
-    GError *problem;
-};
-
 /* The rest of the scenario cannot be parsed without loading its protocol. */
-static void take_rule(struct scenario_line *line, void *self)
-{
-    struct reading *reading = self;
-    struct rule rule;
-    rule_read(line, &rule);
-    if (rule.kind == RULE_QUERY && !line->failed && reading->problem == NULL) {
-        line->file = reading->path;
-        line->error = &reading->problem;
-        scenario_take_query(line, rule.other.word, reading->scenario);
-    }
-}
-
 char *scenario_read_with_queries(const char *path, GError **error)
 {
     g_autofree char *origin = NULL;
@@ -94,12 +75,18 @@ char *scenario_read_with_queries(const char *path, GError **error)
         return NULL;
     }
     g_autofree struct scenario *scenario = g_new0(struct scenario, 1);
-    struct reading reading = {origin, scenario, NULL};
-    scenario->text = g_strdup(text);
-    rule_each_line((struct bytes){(const uint8_t *)text, (int32_t)strlen(text)}, "always", take_rule, &reading);
-    if (reading.problem != NULL) {
-        g_propagate_error(error, reading.problem);
-        g_clear_pointer(&scenario->text, g_free);
+    g_autoptr(owned_statements) all = statements_new(text, 1);
+    scenario->statements = all;
+    bool ok = true;
+    for (struct scenario_line line = {0}; ok && statements_next(all, STATEMENT_ALWAYS, &line);) {
+        struct rule rule;
+        rule_read(&line, &rule);
+        if (rule.kind == RULE_QUERY && !line.failed) {
+            line.file = origin;
+            line.error = error;
+            scenario_take_query(&line, rule.other.word, scenario);
+            ok = !line.failed;
+        }
     }
-    return scenario->text;
+    return ok ? g_strdup(statements_text(all)) : NULL;
 }

@@ -9,18 +9,6 @@
 #include "sim/scenario/scenario_query.h"
 #include "sim/words/sometimes.h"
 
-void scenario_refuse_choice(struct scenario_line *line, const char *what)
-{
-    struct scenario_line written = *line;
-    line_split(&written);
-    for (uint32_t i = 0; i < written.count; i++) {
-        if (line_begins_choice(&written, i)) {
-            line_fail(line, i, "%s cannot leave a word to 'choose'; write a line for each alternative", what);
-        }
-    }
-    line_clear(&written);
-}
-
 static const char *fields_of(const struct scenario_line *line, int32_t type)
 {
     const char *fields = type >= OBSERVE_PLUGIN_FIRST ? program_observation_fields(line->plugins->program, type)
@@ -170,7 +158,9 @@ void scenario_parse_sometimes(struct scenario_line *line, struct scenario *scena
     struct observation_match match;
     struct sometimes sometimes;
     uint32_t name = line->next;
-    scenario_refuse_choice(line, "'sometimes'");
+    if (statement_has_choice(line)) { /* a sweep counts each of these lines over all its seeds */
+        line_fail(line, name, "'sometimes' cannot leave a word to 'choose'; write a line for each alternative");
+    }
     scenario_read_observation(line, &match);
     if (line->failed) {
         return;

@@ -4,9 +4,6 @@
 
 #include "sim/scenario/scenario.h"
 
-/* For a line that the checker reads from the scenario's text, where the choice is not made. */
-void scenario_refuse_choice(struct scenario_line *line, const char *what);
-
 void scenario_parse_always(struct scenario_line *line, struct scenario *scenario);
 void scenario_parse_sometimes(struct scenario_line *line, struct scenario *scenario);
 

@@ -5,6 +5,7 @@
 #include "sim/scenario/protocol_path.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/scenario_words.h"
+#include "sim/words/data_comments.h"
 #include "sim/words/printable.h"
 #include "sim/words/text_file.h"
 
@@ -70,7 +71,7 @@ char *scenario_same_text(const char *path, const char *octets, size_t length, ch
     g_autofree char *own = scenario_decode(path, octets, length, error);
     if (own == NULL || !has_statement(own)) {
         *origin = g_strdup(path);
-        return g_steal_pointer(&own);
+        return own == NULL ? NULL : comments_of_file(own, path);
     }
     g_auto(GStrv) words = arguments_of(own);
     if (words[0] == NULL) {
@@ -92,7 +93,8 @@ char *scenario_same_text(const char *path, const char *octets, size_t length, ch
     if (text != NULL && has_statement(text)) {
         return refuse(path, words[0], "has '" STATEMENT "' too; name the file with the statements", error);
     }
-    return text == NULL ? NULL : replace_words(text, words + 1);
+    g_autofree char *replaced = text == NULL ? NULL : replace_words(text, words + 1);
+    return replaced == NULL ? NULL : comments_of_file(replaced, *origin);
 }
 
 char *scenario_same_read(const char *path, char **origin, GError **error)

@@ -5,7 +5,6 @@
 #include "protocol/server/server.h"
 #include "protocol/tree/path.h"
 #include "sim/clients/script.h"
-#include "sim/scenario/scenario_rules.h"
 #include "sim/scenario/scenario_words.h"
 #include "sim/words/expected.h"
 #include "sim/words/lookalike.h"
@@ -579,7 +578,6 @@ void scenario_parse_script(struct scenario_line *line, struct scenario *scenario
     added.requests = script->requests - added.requests_before;
     g_array_append_val(scenario->script_lines, added);
     if (script->answers > answers) {
-        scenario_refuse_choice(line, "a line with '=>'");
         scenario_expect_answers(scenario, line->number);
     }
     if (!line->failed && script->count <= OLD_OPERATIONS_MAX) {

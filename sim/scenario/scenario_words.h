@@ -1,25 +1,12 @@
-/* scenario_words.h -- The statements of the language: one table with syntax, help and parse function of each.
- *
- * How to add a word: a parse function and a line in the table; the listing, the reference and suggestions follow.
- * Only the scenario*.c files use this.
- */
+/* scenario_words.h -- The parse functions that sim/words/statement_table.h names.  Only the scenario*.c files use this. */
 #ifndef SIM_SCENARIO_SCENARIO_WORDS_H
 #define SIM_SCENARIO_SCENARIO_WORDS_H
 
 #include "sim/scenario/scenario.h"
 #include "sim/words/scenario_line.h"
 
-struct statement {
-    const char *name;
-    const char *syntax; /* of the whole line */
-    const char *help;   /* one line */
-    bool may_repeat;
-    enum duty duty;
-    void (*parse)(struct scenario_line *line, struct scenario *scenario); /* after the name was consumed */
-};
-
-extern const struct statement statements[];
-extern const size_t statement_count;
+/* After its name was consumed. */
+void scenario_parse_statement(struct scenario_line *line, struct scenario *scenario);
 
 /* scenario.c, for scenario_mistakes.c */
 struct scenario_source {
@@ -37,8 +24,8 @@ char *scenario_decode(const char *name, const char *octets, size_t length, GErro
 /* `wrong` gets the number of the line that failed; 0 if none did, although the whole may be wrong. */
 struct scenario *scenario_parse_source(const struct scenario_source *source, uint32_t *wrong, GError **error);
 
-/* Parses these lines in the place of the text's own.  Returns the number of the first that fails, or 0. */
-uint32_t scenario_try_lines(const struct scenario_source *source, char *const *lines, uint32_t count, GError **error);
+/* Parses `lines` in the place of the text's own.  Returns the number of the first that fails, or 0. */
+uint32_t scenario_try_lines(const struct scenario_source *source, const char *lines, GError **error);
 
 /* A fault alone, at once: nothing was consumed. */
 void scenario_parse_fault(struct scenario_line *line, struct scenario *scenario);

@@ -6,6 +6,7 @@
 #include "protocol/base/ensure.h"
 #include "sim/scenario/zoo_cfg_internal.h"
 #include "sim/time/setting_spelling.h"
+#include "sim/words/data_comments.h"
 #include "sim/words/lookalike.h"
 #include "sim/words/printable.h"
 #include "sim/words/scenario_line.h"
@@ -99,14 +100,14 @@ void cfg_refuse(struct cfg_reader *reader, const struct property *property, cons
                   : g_strdup_printf(REFUSAL "%s (line %u of the %s).", cause, line,
                                     reader->is_in_dynamic_file ? "dynamic configuration" : "configuration");
     if (strstr(reader->caveats->str, kept) == NULL) {
-        g_string_append_printf(reader->caveats, "#refused %s\n", kept);
+        comment_add(reader->caveats, COMMENT_REFUSED, "%s", kept);
     }
 }
 
 void cfg_unsimulated(struct cfg_reader *reader, const char *key, unsigned affects, const char *why)
 {
     g_ptr_array_add(reader->cfg->warnings, placed(reader, NULL, why));
-    g_string_append_printf(reader->caveats, "#unsimulated %s %u %s\n", key, affects, why);
+    comment_add(reader->caveats, COMMENT_UNSIMULATED, "%s %u %s", key, affects, why);
 }
 
 static void clear_unsimulated(void *element)
@@ -121,18 +122,19 @@ void zoo_cfg_caveats(const char *text, GPtrArray **refusals, GArray **unsimulate
     *refusals = g_ptr_array_new_with_free_func(g_free);
     *unsimulated = g_array_new(FALSE, FALSE, sizeof(struct unsimulated_key));
     g_array_set_clear_func(*unsimulated, clear_unsimulated);
-    g_autoptr(GRegex) comment =
-        g_regex_new("^(?:#ensemble .*\\| )?#(?:refused|unsimulated ([!-~]+) (\\d\\d?)) ([ -~]+)$",
-                    G_REGEX_MULTILINE | G_REGEX_RAW, 0, NULL);
-    g_autoptr(GMatchInfo) match = NULL;
-    for (g_regex_match(comment, text, 0, &match); g_match_info_matches(match); g_match_info_next(match, NULL)) {
-        g_auto(GStrv) parts = g_match_info_fetch_all(match);
-        if (*parts[1] != '\0') {
-            struct unsimulated_key key = {g_strdup(parts[1]), g_strdup(parts[3]),
-                                          (unsigned)g_ascii_strtoull(parts[2], NULL, 10)};
-            g_array_append_val(*unsimulated, key);
-        } else if (g_str_has_prefix(parts[3], REFUSAL)) {
-            g_ptr_array_add(*refusals, g_strdup(parts[3]));
+    g_autoptr(GRegex) form = g_regex_new("\\A(?:([!-~]+) (\\d\\d?) )?([ -~]+)\\z", G_REGEX_RAW, 0, NULL);
+    for (enum comment_kind kind = COMMENT_REFUSED; kind <= COMMENT_UNSIMULATED; kind++) {
+        for (struct comment at = {0}; comments_next(text, kind, &at);) {
+            g_autoptr(GMatchInfo) match = NULL;
+            g_regex_match_full(form, at.data, at.length, 0, 0, &match, NULL);
+            g_auto(GStrv) parts = g_match_info_fetch_all(match);
+            if (parts != NULL && kind == COMMENT_UNSIMULATED && *parts[1] != '\0') {
+                struct unsimulated_key key = {g_strdup(parts[1]), g_strdup(parts[3]),
+                                              (unsigned)g_ascii_strtoull(parts[2], NULL, 10)};
+                g_array_append_val(*unsimulated, key);
+            } else if (parts != NULL && g_str_has_prefix(parts[0], REFUSAL)) {
+                g_ptr_array_add(*refusals, g_strdup(parts[0]));
+            }
         }
     }
 }

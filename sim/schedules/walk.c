@@ -434,9 +434,11 @@ bool walk_save(struct schedule *path, const struct scenario *scenario, const cha
 {
     g_autoptr(GString) text = g_string_new(NULL);
     schedule_comment(path, scenario);
-    schedule_print(path, text);
-    g_autofree char *relocated = protocol_path_relocate(text->str, file);
-    return output_write(file, OUTPUT_SCHEDULE, relocated, strlen(relocated), error);
+    struct schedule moved = *path;
+    g_autofree char *relocated = protocol_path_relocate(path->scenario_text, file);
+    moved.scenario_text = relocated;
+    schedule_print(&moved, text);
+    return output_write(file, OUTPUT_SCHEDULE, text->str, text->len, error);
 }
 
 static void save(const struct walk *walk, const char *file)

@@ -241,9 +241,8 @@ static void clear_element(void *expected)
     expected_clear(expected);
 }
 
-static void add_line(struct scenario_line *line, void *self)
+static void add_line(struct scenario_line *line, GArray *all)
 {
-    GArray *all = self;
     struct expected expected;
     line_accept(line, "violated");
     if (all->len == EXPECTED_MAX || !expected_comes_next(line)) {
@@ -261,11 +260,13 @@ static void add_line(struct scenario_line *line, void *self)
     }
 }
 
-GArray *expected_all(struct bytes text)
+GArray *expected_all(struct statements *statements)
 {
     GArray *all = g_array_new(FALSE, FALSE, sizeof(struct expected));
     g_array_set_clear_func(all, clear_element);
-    rule_each_line(text, "expect", add_line, all);
+    for (struct scenario_line line = {0}; statements_next(statements, STATEMENT_EXPECT, &line);) {
+        add_line(&line, all);
+    }
     return all;
 }
 

@@ -17,6 +17,7 @@
 #include "protocol/base/hash.h"
 #include "sim/words/measure.h"
 #include "sim/words/rule.h"
+#include "sim/words/statements.h"
 
 #define EXPECTED_MAX 1000U              /* lines of a scenario */
 #define SCRIPT_ANSWERS "script answers" /* the rule that sums up every `=> ANSWER` */
@@ -79,8 +80,8 @@ void expected_clear(struct expected *expected);
 /* Fails unless such a node can be in the state, or get the event, that expected_read() has just read. */
 void expected_check_state(struct scenario_line *line, const struct expected *expected, bool is_server);
 
-/* Returns a new array of the struct expected in a scenario's text, each name once. */
-GArray *expected_all(struct bytes text);
+/* Returns a new array of the struct expected of a scenario, each name once. */
+GArray *expected_all(struct statements *statements);
 
 bool expected_is_kept_by(const struct expected *expected, double value);
 

@@ -112,3 +112,9 @@ void habits_print(const char *role, struct habits habits, GString *out)
     g_string_append_printf(out, "usually  %s", role);
     usual_keys_print(keys_of(&habits), out);
 }
+
+unsigned inspection_checks(struct statements *statements)
+{
+    struct scenario_line line = {0};
+    return statements_next(statements, STATEMENT_INSPECT, &line) ? inspection_read(&line) : 0;
+}

@@ -11,6 +11,7 @@
 #define SIM_WORDS_INSPECTION_H
 
 #include "sim/words/scenario_line.h"
+#include "sim/words/statements.h"
 
 #define INSPECTION_PREFIX "inspect "
 
@@ -64,5 +65,8 @@ struct habits {
 /* Returns the role, which belongs to the line. */
 const char *habits_read(struct scenario_line *line, struct habits *habits);
 void habits_print(const char *role, struct habits habits, GString *out);
+
+/* The checks of a scenario's line `inspect`; none without one. */
+unsigned inspection_checks(struct statements *statements);
 
 #endif

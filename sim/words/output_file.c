@@ -10,6 +10,8 @@
 
 #include <glib/gstdio.h>
 
+#include "sim/words/data_comments.h"
+
 #define HEAD_OCTETS 4096U
 #define LINKS_MAX 40U
 #define MODE_NEW 0666 /* less what the umask takes */
@@ -27,8 +29,7 @@ static const struct {
 } kinds[] = {
     [OUTPUT_FIGURE] = {"a PNG or SVG figure",
                        "\\A(\\x89PNG\\r\\n|(\\xef\\xbb\\xbf)?\\s*(<[?!][^>]*>[\\s\\]>]*)*<svg[\\s>])"},
-    [OUTPUT_SCENARIO] = {"a scenario that zksim has shrunk",
-                         "^# (Shrunk from `zksim run|Found by `zksim drawn|Written by `zksim (try|guard|explore)`) "},
+    [OUTPUT_SCENARIO] = {"a scenario that zksim has shrunk", NULL},
     [OUTPUT_SCHEDULE] = {"a schedule of zksim", "\\Azksim schedule \\d"},
     [OUTPUT_REPORT] = {"a report of zksim", REPORT},
     [OUTPUT_PAGE] = {"a report of zksim", /* the name need not tell a text from a page */
@@ -82,6 +83,10 @@ static bool fail(const char *path, int reason, GError **error)
 
 static bool is_of_kind(const char *octets, size_t length, enum output_kind kind)
 {
+    if (kind == OUTPUT_SCENARIO) {
+        g_autofree char *text = g_strndup(length == 0 ? "" : octets, length);
+        return comments_mark_a_finding(text);
+    }
     GRegex *pattern = g_regex_new(kinds[kind].pattern, G_REGEX_RAW | G_REGEX_MULTILINE, 0, NULL);
     bool matches = g_regex_match_full(pattern, octets, (gssize)length, 0, 0, NULL, NULL) != FALSE;
     g_regex_unref(pattern);

@@ -2,11 +2,11 @@
 
 #include <string.h>
 
+#include "sim/words/data_comments.h"
 #include "sim/words/inspection.h"
-#include "sim/words/rule.h"
+#include "sim/words/scenario_editor.h"
 
 #define SEED_KEY "seed=" /* is none of the usual keys, because a seed needs all 64 bits */
-#define REPLACEMENT "# The program has changed, so the sites below replace those above." ROUTINE_LEARNED
 
 const char *const routine_verbs[] = {"holds",  "takes",  "writes", "saves", "reads",
                                      "prints", "guards", "runs",   "spins", NULL};
@@ -63,7 +63,7 @@ void routine_print(struct routine routine, GString *out)
     }
     usual_keys_print(keys_of(&routine), out);
     g_string_append(out, routine.text == NULL && routine.copies == 0 ? " copies=0" : "");
-    g_string_append(out, routine.is_learned ? ROUTINE_LEARNED "\n" : "\n");
+    g_string_append_printf(out, "%s\n", routine.is_learned ? comment_mark(COMMENT_LEARNED) : "");
 }
 
 void routine_clear(void *routine)
@@ -86,58 +86,37 @@ void routines_add(GArray *routines, struct routine routine)
     g_array_append_val(routines, routine);
 }
 
-struct routine_parser {
-    GArray *routines;
-    char **lines;         /* with their comments */
-    uint32_t replaced_to; /* the number of the last line REPLACEMENT, or 0 */
-};
-
-static void parse_line(struct scenario_line *line, void *parser)
+GArray *routines_parse(struct statements *statements)
 {
-    const struct routine_parser *self = parser;
-    if (routine_comes_next(line)) {
+    GArray *routines = routines_new();
+    struct comment replaced = {0};
+    while (comments_next(statements_text(statements), COMMENT_REPLACED, &replaced)) {
+        /* only the last one counts */
+    }
+    for (struct scenario_line line = {0}; statements_next(statements, STATEMENT_USUALLY, &line);) {
+        if (!routine_comes_next(&line)) {
+            continue;
+        }
         struct routine routine;
-        routine_read(line, &routine);
-        routine.is_learned = g_str_has_suffix(self->lines[line->number - 1], ROUTINE_LEARNED);
-        if (!line->failed && (routine.text == NULL || line->number > self->replaced_to)) {
-            routines_add(self->routines, routine);
+        routine_read(&line, &routine);
+        routine.is_learned = comments_next(line.whole, COMMENT_LEARNED, &(struct comment){0});
+        if (!line.failed && (routine.text == NULL || line.number > replaced.number)) {
+            routines_add(routines, routine);
         }
         routine_clear(&routine);
     }
-}
-
-GArray *routines_parse(struct bytes text)
-{
-    g_autofree char *whole = bytes_is_null(text) ? g_strdup("") : g_strndup((const char *)text.data, bytes_size(text));
-    g_auto(GStrv) lines = g_strsplit(whole, "\n", -1);
-    struct routine_parser self = {routines_new(), lines, 0};
-    for (uint32_t i = 0; lines[i] != NULL; i++) {
-        self.replaced_to = g_str_equal(lines[i], REPLACEMENT) ? i + 1 : self.replaced_to;
-    }
-    rule_each_line(text, "usually", parse_line, &self);
-    return self.routines;
+    return routines;
 }
 
 void routines_append_learned(const GArray *routines, bool replaces, GString *text)
 {
-    g_string_append(text, g_str_has_suffix(text->str, "\n") ? "" : "\n");
-    g_string_append(text, replaces ? REPLACEMENT "\n" : "");
+    text_end_line(text);
+    if (replaces) {
+        comment_add(text, COMMENT_REPLACED, "%s", comment_mark(COMMENT_LEARNED));
+    }
     for (guint i = 0; i < routines->len; i++) {
         struct routine routine = g_array_index(routines, struct routine, i);
         routine.is_learned = true;
         routine_print(routine, text);
     }
-}
-
-static void note_line(struct scenario_line *line, void *exists)
-{
-    (void)line;
-    *(bool *)exists = true;
-}
-
-bool usual_lines_exist(struct bytes text)
-{
-    bool exists = false;
-    rule_each_line(text, "usually", note_line, &exists);
-    return exists;
 }

@@ -7,9 +7,8 @@
 #define SIM_WORDS_ROUTINE_H
 
 #include "protocol/base/types.h"
-#include "sim/words/scenario_line.h"
+#include "sim/words/statements.h"
 
-#define ROUTINE_LEARNED " # learned" /* ends a line that a run has added to its scenario's text */
 #define ROUTINE_SEEDS 6 /* The seeds from 1 to this are searched for a missing site, so no line has to name them. */
 
 /* Those with a text come first, and among them the one that says most about progress. */
@@ -58,13 +57,10 @@ static inline enum routine_verb routine_action(const struct routine *routine)
 GArray *routines_new(void);
 void routines_add(GArray *routines, struct routine routine);
 
-/* Returns a new array of those that are in force in a scenario's text. */
-GArray *routines_parse(struct bytes text);
+/* Returns a new array of those that are in force in a scenario. */
+GArray *routines_parse(struct statements *statements);
 
 /* Appends them to a scenario's text.  With `replaces`, its earlier routines that have a text no longer count. */
 void routines_append_learned(const GArray *routines, bool replaces, GString *text);
-
-/* Whether a scenario's text has a line `usually` of any form. */
-bool usual_lines_exist(struct bytes text);
 
 #endif

@@ -217,29 +217,3 @@ void rule_text(const struct scenario_line *line, uint32_t first, char text[RULE_
         g_strlcat(text, line->words[i].text, RULE_TEXT_MAX);
     }
 }
-
-static void take_line(char *raw, uint32_t number, const char *statement,
-                      void (*take)(struct scenario_line *line, void *self), void *self)
-{
-    GError *problem = NULL;
-    struct scenario_line line = {.file = "", .raw = g_strchomp(raw), .number = number, .next = 1, .error = &problem};
-    line_split(&line);
-    if (!line.failed && strcmp(line.words[0].text, statement) == 0) {
-        take(&line, self);
-    }
-    g_clear_error(&problem);
-    line_clear(&line);
-}
-
-void rule_each_line(struct bytes text, const char *statement, void (*take)(struct scenario_line *line, void *self),
-                    void *self)
-{
-    char *copy = bytes_is_null(text) ? g_strdup("") : g_strndup((const char *)text.data, bytes_size(text));
-    uint32_t number = 1;
-    for (char *rest = copy, *raw; (raw = strsep(&rest, "\n")) != NULL; number++) {
-        if (g_str_has_prefix(raw + strspn(raw, " \t"), statement)) { /* every run asks, so few lines are split */
-            take_line(raw, number, statement, take, self);
-        }
-    }
-    g_free(copy);
-}

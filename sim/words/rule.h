@@ -81,8 +81,4 @@ int32_t rule_opcode_named(const char *name);
 /* The name of a rule in verdicts: the line's words from `first` on, with one blank between them, cut if need be. */
 void rule_text(const struct scenario_line *line, uint32_t first, char text[RULE_TEXT_MAX]);
 
-/* Calls `take` for each line of a scenario's text that begins with `statement`.  Its next word is the second. */
-void rule_each_line(struct bytes text, const char *statement, void (*take)(struct scenario_line *line, void *self),
-                    void *self);
-
 #endif

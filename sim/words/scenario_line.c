@@ -3,9 +3,9 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "sim/words/data_comments.h"
 #include "sim/words/lookalike.h"
 #include "sim/words/printable.h"
-#include "sim/words/query_text.h"
 
 G_DEFINE_QUARK(zksim - scenario - error, scenario_error)
 
@@ -183,9 +183,8 @@ static void add_word(struct scenario_line *line, const char *start, size_t lengt
     if (line->count >= FIRST_WORDS && (line->count & (line->count - 1)) == 0) {
         line->words = g_renew(struct word, line->words, 2 * (size_t)line->count);
     }
-    line->words[line->count].text = g_string_chunk_insert_len(line->storage, start, (gssize)length);
-    line->words[line->count].column = column;
-    line->count++;
+    line->words[line->count++] =
+        (struct word){g_string_chunk_insert_len(line->storage, start, (gssize)length), .column = column};
     line->end_column = column + (uint32_t)length;
 }
 
@@ -243,15 +242,18 @@ static bool begins_with(const char *line, const char *statement)
     return strncmp(line + blanks_length(line), statement, strlen(statement)) == 0;
 }
 
-bool line_may_have_data(const char *raw)
+enum statement_kind line_first_kind(const char *start)
 {
-    return begins_with(raw, "script") || begins_with(raw, "expect") || begins_with(raw, "znode");
+    start += blanks_length(start);
+    if (begins_with(start, "choose") && is_blank(start[strlen("choose")])) {
+        start += strlen("choose") + blanks_length(start + strlen("choose"));
+    }
+    return statement_named(start, strcspn(start, " \t|\n"));
 }
 
 static bool may_have_quotes(const char *raw)
 {
-    return line_may_have_data(raw) || begins_with(raw, "rarely") || begins_with(raw, "point") ||
-           begins_with(raw, "usually") || begins_with(raw, "then");
+    return statement_has(line_first_kind(raw), LINE_QUOTES);
 }
 
 char *line_unquote(const char *word)
@@ -291,7 +293,7 @@ void line_split(struct scenario_line *line)
     bool has_quotes = may_have_quotes(at);
     line->words = g_new0(struct word, FIRST_WORDS);
     line->count = 0;
-    line->storage = g_string_chunk_new(STORAGE_OCTETS);
+    line->storage = line->storage != NULL ? line->storage : g_string_chunk_new(STORAGE_OCTETS);
     while (!line->failed) {
         at += blanks_length(at);
         if (*at == '\0' || *at == '#') {
@@ -398,9 +400,9 @@ static void keep_in_line(char *start, const char *end)
         keep_in_command(start, end);
     } else if (name != NULL || is_word(start, "title")) {
         keep_from(name != NULL ? name : after_word(start), start + line_stripped_length(start, (size_t)(end - start)));
-    } else if (begins_with(start, ENSEMBLE_TEXT_MARK) && bar != NULL) {
+    } else if (begins_with(start, comment_mark(COMMENT_ENSEMBLE)) && bar != NULL) {
         keep_from(after_word(start), bar);
-    } else if (begins_with(start, QUERY_TEXT_MARK) && bar != NULL) {
+    } else if (begins_with(start, comment_mark(COMMENT_QUERY)) && bar != NULL) {
         keep_from(after_blanks(bar + 1), end);
     } else if (may_have_quotes(start)) {
         for (char *at = start; at < end; at++) {
@@ -449,6 +451,19 @@ const char *line_take(struct scenario_line *line, const char *what)
     }
     line->next++;
     return next;
+}
+
+const char *line_take_rest(struct scenario_line *line, const char *what)
+{
+    uint32_t first = line->next;
+    line_take(line, what);
+    for (uint32_t i = first; i < line->count; i++) {
+        if (line->words[i].is_chosen) {
+            line_fail(line, i, "a file or a command cannot leave a word to 'choose'; write it out, or quote 'choose'");
+        }
+    }
+    line->next = line->count;
+    return line->failed ? "" : line->raw + line->words[first].column - 1;
 }
 
 void line_end(struct scenario_line *line)

@@ -11,8 +11,9 @@
 
 #include "protocol/base/random.h"
 #include "sim/words/quantity.h"
+#include "sim/words/statement_kind.h"
 
-#define SCENARIO_LINE_OCTETS_MAX (64U << 10) /* of a statement, unless line_may_have_data() */
+#define SCENARIO_LINE_OCTETS_MAX (64U << 10) /* of a statement, unless it has LINE_LONG */
 #define SCENARIO_TIME_NS_MAX (INT64_C(7) * 24 * 3600 * 1000000000)
 
 #define SCENARIO_ERROR scenario_error_quark()
@@ -33,12 +34,16 @@ struct span {
 struct word {
     const char *text; /* ends with NUL */
     uint32_t column;  /* from 1, in octets */
+    bool is_chosen;   /* `choose` has drawn it */
 };
 
 struct scenario_line {
     const char *file;
-    const char *raw; /* without comment and blanks at its end */
+    const char *raw;   /* without comment and blanks at its end */
+    const char *whole; /* of a statement: with them */
     uint32_t number;
+    enum statement_kind kind;
+    guint place; /* for statements_next() */
     struct word *words;
     uint32_t count, next;
     uint32_t end_column;  /* just behind the last word */
@@ -57,20 +62,20 @@ struct scenario_line {
 typedef const char *(name_list)(const void *self, size_t index);
 
 /* Splits line->raw into words.  `|` stands alone; a # at the start of a word begins a comment.  line_clear() frees the words and
- * `storage`. */
+ * `storage`, which is new unless the line had one. */
 void line_split(struct scenario_line *line);
 void line_clear(struct scenario_line *line);
 
 /* The length of a line without its comment and the blanks before that. */
 size_t line_stripped_length(const char *start, size_t length);
 
-/* Whether it is a line of `script` or `expect`. */
-bool line_may_have_data(const char *raw);
+/* The kind of statement that a line's first word names; after `choose`, its first alternative. */
+enum statement_kind line_first_kind(const char *start);
 
 /* As text_plain_blanks(), for the lines of a scenario or a schedule.  Titles, quoted data and queries keep their bytes. */
 void lines_plain_blanks(char *text);
 
-/* Lines of `script`, `expect` and `rarely` may have "quoted data", which is one word.  In it, \" is a quote and \\ a backslash.
+/* A statement with LINE_QUOTES may have "quoted data", which is one word.  In it, \" is a quote and \\ a backslash.
  * Returns what such a word stands for in a new string, or NULL if the word is not quoted. */
 char *line_unquote(const char *word);
 
@@ -101,6 +106,9 @@ bool line_accept(struct scenario_line *line, const char *word);
 
 /* Consumes the next word; without one fails with "expected WHAT" and returns "". */
 const char *line_take(struct scenario_line *line, const char *what);
+
+/* Consumes the rest of the line, such as a file's name with blanks, and returns it as written.  It can have no choice. */
+const char *line_take_rest(struct scenario_line *line, const char *what);
 
 /* A quantity, or one drawn from a range of two. */
 int64_t line_take_quantity(struct scenario_line *line, enum quantity quantity, int64_t least, int64_t most);

@@ -3,6 +3,7 @@
 #include "protocol/wire/op.h"
 #include "sim/record/node_roles.h"
 #include "sim/record/program_facts.h"
+#include "sim/record/statements.h"
 #include "sim/words/inspection.h"
 #include "sim/words/routine.h"
 #include "sim/words/rule.h"
@@ -144,15 +145,10 @@ struct ending {
     bool is_checked, needs_rest;
 };
 
-static void read_inspect(struct scenario_line *line, void *ending)
-{
-    ((struct ending *)ending)->is_checked = (inspection_read(line) >> INFERRED_PROGRESS & 1U) != 0;
-}
-
 /* What was learned after the run cannot have ended it. */
-static bool has_loop(const struct ending *self, struct bytes text)
+static bool has_loop(const struct ending *self)
 {
-    g_autoptr(GArray) routines = routines_parse(text);
+    g_autoptr(GArray) routines = routines_parse(record_statements(self->record));
     bool has = false;
     for (guint i = 0; i < routines->len; i++) {
         const struct routine *routine = &g_array_index(routines, struct routine, i);
@@ -166,12 +162,16 @@ static bool has_loop(const struct ending *self, struct bytes text)
     return has;
 }
 
-static void read_demand(struct scenario_line *line, void *ending)
+static void read_question(struct scenario_line *line, struct ending *self)
 {
     char words[RULE_TEXT_MAX];
     rule_text(line, 0, words);
-    ((struct ending *)ending)->needs_rest |=
-        !g_str_equal(words, "expect all guarantees") && !g_str_equal(words, "expect violated inspect progress");
+    if (line->kind == STATEMENT_INSPECT) {
+        self->is_checked = (inspection_read(line) >> INFERRED_PROGRESS & 1U) != 0;
+    } else if (statement_info(line->kind)->duty == DUTY_CHECK && line->kind != STATEMENT_USUALLY) {
+        self->needs_rest |=
+            !g_str_equal(words, "expect all guarantees") && !g_str_equal(words, "expect violated inspect progress");
+    }
 }
 
 bool endless_loop_ends_run(const struct record *record, int64_t now_ns)
@@ -180,14 +180,12 @@ bool endless_loop_ends_run(const struct record *record, int64_t now_ns)
     if (now_ns - self.settled.from_ns < LOOP_CERTAIN_NS || inspection_first_fault_ns(record) == RECORD_NEVER) {
         return false;
     }
-    struct bytes text = record_octets(record, record->run.scenario_text);
-    if (!has_loop(&self, text)) {
+    if (!has_loop(&self)) {
         return false;
     }
-    rule_each_line(text, "inspect", read_inspect, &self);
-    rule_each_line(text, "expect", read_demand, &self);
-    rule_each_line(text, "always", read_demand, &self);
-    rule_each_line(text, "sometimes", read_demand, &self);
+    for (struct scenario_line line = {0}; statements_next(record_statements(record), STATEMENT_ANY, &line);) {
+        read_question(&line, &self);
+    }
     for (guint node = 0; node < record->nodes->len; node++) {
         self.needs_rest |=
             !g_array_index(record->nodes, struct node_row, node).is_server && is_missing(record, (int32_t)node);

@@ -1,14 +1,16 @@
 /* Any octets as the rule of an `always` line, which fuzz_scenario.c cannot reach without a compiler.
  *
  * A rule that is accepted has a deadline if its kind needs one, and refers only to words of its line.  As the text
- * of a query, the octets come back from a scenario unchanged, before its blanks are made plain. */
+ * of a query, the octets come back from a scenario unchanged, before its blanks are made plain.  As a
+ * student's file, they have no comment that carries data. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "protocol/base/ensure.h"
-#include "sim/words/query_text.h"
+#include "sim/words/data_comments.h"
 #include "sim/words/rule.h"
+#include "sim/words/statements.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -18,9 +20,8 @@ void ensure_failed(const char *condition, const char *file, int line)
     abort();
 }
 
-static void read_rule(struct scenario_line *line, void *self)
+static void read_rule(struct scenario_line *line)
 {
-    (void)self;
     struct rule rule;
     rule_read(line, &rule);
     ensure(rule.quorum_count <= RULE_QUORUMS_MAX);
@@ -34,14 +35,21 @@ static void read_rule(struct scenario_line *line, void *self)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     GString *text = g_string_append_len(g_string_new("always "), (const char *)data, (gssize)size);
-    rule_each_line((struct bytes){(const uint8_t *)text->str, (int32_t)text->len}, "always", read_rule, NULL);
+    g_autoptr(owned_statements) all = statements_new(text->str, size);
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ALWAYS, &line);) {
+        read_rule(&line);
+    }
     g_string_append_c(g_string_truncate(text, strlen(text->str)), '\n');
     GString *scenario = g_string_new(NULL);
-    query_text_add(scenario, "a.sql", text->str);
-    g_autofree char *found = marked_text_find(scenario->str, QUERY_TEXT_MARK, "a.sql");
+    comments_add_file(scenario, COMMENT_QUERY, "a.sql", text->str);
+    g_autofree char *found = comments_file(scenario->str, COMMENT_QUERY, "a.sql");
     ensure(g_strcmp0(found, text->str) == 0);
-    g_free(query_text_find(scenario->str, "a.sql"));
-    g_free(query_text_find(text->str, "a.sql"));
+    g_free(comments_query(scenario->str, "a.sql"));
+    g_free(comments_query(text->str, "a.sql"));
+    g_autofree char *plain = comments_of_file(text->str, NULL);
+    for (enum comment_kind kind = 0; kind < COMMENT_REMOVED; kind++) {
+        ensure(!comments_next(plain, kind, &(struct comment){0}));
+    }
     g_string_free(scenario, TRUE);
     g_string_free(text, TRUE);
     return 0;

@@ -149,3 +149,19 @@ forbid 'nothing in plots/ starts a run' \
     '(judged|calm|diagnosis|campaign|sweep|assessment)_(re)?run|reruns_\w+|(causes?|remedy|wrong_step)_find' 'plots/*.c'
 { git grep --untracked -nw cxid -- 'plots/*.c' 'checker/passes/programs/*.c' || true; } |
     sed 's|$| <- checker/history/matching.h joins requests and transactions|' | { ! grep . >&2; }
+
+# Only the reader, the editor, the comments and the parser's hints may look into a scenario's text.
+readers=('sim/*.c' 'plots/*.c' 'checker/*.c' ':!sim/words/'{statements,scenario_line,scenario_editor,data_comments}.c
+    ':!sim/scenario/scenario_'{mistakes,hints}.c)
+refuse() { sed 's|$| <- ask sim/words/statements.h what a scenario says|' | { ! grep . >&2; }; }
+search='(str(n?cmp|str|r?chr|c?spn|sep|tok)|g_strr?str\w*|g_strsplit\w*|g_str_has_\w+|g_regex_\w+|g_string_replace)\('
+text='\b(scenario_text|statements_text|scenario_plugins_text|scenario_same_read|editor_finish)\b'
+{ git grep --untracked -nE "$search.*$text" -- "${readers[@]}" || true; } | refuse
+# The text may have another name by then, so a file that handles it may not look for lines or comments at all.
+# The exceptions split the lines of a schedule or some sentences, or tell a zoo.cfg from a scenario.
+mapfile -t handlers < <(git grep --untracked -lE "$text" -- "${readers[@]}" ':!sim/schedules/schedule.c' \
+    ':!sim/scenario/scenario_ensemble.c')
+{ grep -nE '(g_strsplit\w*|strsep|strtok)\(.*"\\n"|G_REGEX_MULTILINE|strstr\(.*"#' "${handlers[@]}" |
+    grep -vE 'sentences|^checker/campaign/assess/subject.c:.*G_REGEX' || true; } | refuse
+{ git grep --untracked -nE '"(#(sql|ensemble|refused|unsimulated) |# (--set|removed:|Shrunk|Written by|Found by) )' \
+    -- "${readers[@]}" || true; } | sed 's|$| <- sim/words/data_comments.h spells it|' | { ! grep . >&2; }

@@ -66,6 +66,7 @@ finds structure-sentences checker/planted.c planted.c:2 '#define PLANTED "is vio
 finds structure-sentences checker/planted.c planted.c:1 'g_string_replace(text, "is violated", "", 1);'
 finds structure-header-names checker/planted.h 'there is no nothing_calls_this()' '/* See nothing_calls_this(). */'
 finds structure-links docs/planted.md 'no such file: nowhere.md' '[A page](nowhere.md)'
+finds structure-layers checker/planted.c 'what a scenario says' 'bool has = strstr(scenario_text(scenario), "flaw");'
 finds structure-layers protocol/planted.c 'protocol/ may include nothing else' '#include "sim/host/child.h"'
 finds structure-mutants tests/mutants/planted.patch planted.patch \
     '--- a/protocol/node.c' '+++ b/protocol/node.c' '@@ -1 +1 @@' '-no such line' '+another'

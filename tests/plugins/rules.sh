@@ -72,8 +72,8 @@ expect 1 'does not fit into the quiet phase' "$zksim" run s.scn --strict
 scenario 1 'always leads leads to silent within 1s' 'quiet from 1s' # the deadline is the last instant of the run
 expect 1 'ends just as a wait reaches it' "$zksim" run s.scn --strict
 holds 'silent leads to leads within 1s if any' ping
-scenario 2 'always at most choose 1|2 leads'
-expect 1 "a rule cannot leave a word to 'choose'" "$zksim" run s.scn
+scenario 2 'always at most choose 1|1 leads' 'expect violated always at most 1 leads'
+expect 0 'as expected' "$zksim" run s.scn
 
 # ---- a verdict for each rule ----
 one='always at most 1 leads per term' two='always at most 2 leads per term' same='always same term in leads'

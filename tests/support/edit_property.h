@@ -9,6 +9,15 @@
 #include "sim/clients/script.h"
 #include "sim/text/json.h"
 
+static inline guint count_statements(const struct scenario *scenario)
+{
+    guint count = 0;
+    for (struct scenario_line line = {0}; statements_next(scenario->statements, STATEMENT_ANY, &line);) {
+        count++;
+    }
+    return count;
+}
+
 /* A request is refused, or gives a valid scenario in which each edit is one fault or one operation, and nothing else
  * is new.  Returns that scenario, or NULL. */
 static inline struct scenario *edit_property_check(const GString *request)
@@ -28,7 +37,7 @@ static inline struct scenario *edit_property_check(const GString *request)
     }
     struct scenario *after = scenario_parse("x", edited->text, strlen(edited->text), 1, run_vocabulary(), NULL);
     ensure(after != NULL && after->faults->len + after->scripts->len == edited->removable->len);
-    ensure(after->lines->len == before->lines->len - 1 + edited->removable->len);
+    ensure(count_statements(after) == count_statements(before) - 1 + edited->removable->len);
     ensure(memcmp(after->settings.value, before->settings.value, sizeof after->settings.value) == 0);
     for (guint i = 0; i < after->scripts->len; i++) {
         ensure(g_array_index(after->scripts, struct script, i).count == 1);

@@ -288,7 +288,7 @@ void happenings_config(const struct record *record, struct monitor_config *confi
     }
     config->plugins = config->clients;
     config->fresh_readers =
-        stale_reads_are_judged(record) && record_has_statement(record, "script") ? config->clients : 0;
+        stale_reads_are_judged(record) && record_has_statement(record, STATEMENT_SCRIPT) ? config->clients : 0;
     rules_bind(record, &config->rules);
     config->meeting = config->members = config->clients; /* a record does not tell who runs what */
 }

@@ -17,9 +17,9 @@
 static void add_statement_names(GString *out, const char *sentence, bool may_repeat)
 {
     g_string_append_printf(out, "\n%s", sentence);
-    for (size_t i = 0; i < statement_count; i++) {
-        if (statements[i].may_repeat == may_repeat) {
-            g_string_append_printf(out, " `%s`", statements[i].name);
+    for (enum statement_kind kind = 0; kind < STATEMENT_COUNT; kind++) {
+        if (statement_info(kind)->syntax != NULL && statement_has(kind, LINE_REPEATS) == may_repeat) {
+            g_string_append_printf(out, " `%s`", statement_info(kind)->name);
         }
     }
     g_string_append(out, ".\n");

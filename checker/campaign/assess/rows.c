@@ -2,6 +2,7 @@
 
 #include "checker/campaign/assess/worst_losses.h"
 #include "sim/time/data_size.h"
+#include "sim/words/data_comments.h"
 
 #define SECOND ((int64_t)NS_PER_SECOND)
 
@@ -90,9 +91,8 @@ static struct row *add_row(struct builder *builder, char *name, char *label, int
     int64_t quiet_ns = timing->start_ns + timing->spread_ns + lasts_ns;
     const struct time_text quiet = time_text(quiet_ns), end = time_text(quiet_ns + timing->recovery_ns);
     GString *text = g_string_new(NULL);
-    g_string_printf(
-        text, "%s %s\n# 'zksim assess FILE' measures this row again; 'zksim run FILE --seed N' shows one run.\n\n%s",
-        ensemble->title == NULL ? "title" : "#", label, ensemble->text);
+    g_string_printf(text, "%s %s\n%s'zksim run FILE --seed N' shows one run.\n\n%s",
+                    ensemble->title == NULL ? "title" : "#", label, comment_mark(COMMENT_ROW), scenario_text(ensemble));
     if (ensemble->workloads->len == 0) {
         g_string_append_printf(text, "workload sequential rate=%d/s read=0%%\n", ROW_WRITES_PER_SECOND);
     }
@@ -310,7 +310,7 @@ GArray *rows_of_subject(const struct subject *subject)
     const struct scenario *scenario = subject->scenario;
     if (subject->is_complete) {
         struct row row = {g_strdup("own"), g_strdup(scenario->title != NULL ? scenario->title : "the scenario"),
-                          g_strdup(scenario->text), .kind = ROW_OTHER};
+                          g_strdup(scenario_text(scenario)), .kind = ROW_OTHER};
         return g_array_append_val(rows, row);
     }
     g_autoptr(GString) faults = g_string_new(NULL);

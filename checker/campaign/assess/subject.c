@@ -4,6 +4,7 @@
 
 #include "checker/runs/scenario_files.h"
 #include "sim/scenario/scenario_ensemble.h"
+#include "sim/scenario/statement_parts.h"
 #include "sim/scenario/zoo_cfg.h"
 #include "sim/time/setting_spelling.h"
 #include "sim/words/properties.h"
@@ -33,9 +34,9 @@ uint32_t subject_datacenter_of_client(const struct subject *subject, uint32_t nu
 /* Makes the scenario anew with more lines.  An error names `origin`, because its line is in no file. */
 static bool add_lines(struct subject *subject, const char *origin, const char *lines, GError **error)
 {
-    const char *before = subject->scenario != NULL ? subject->scenario->text : "";
-    g_autofree char *text =
-        g_strconcat(before, *before == '\0' || g_str_has_suffix(before, "\n") ? "" : "\n", lines, NULL);
+    struct scenario_editor *editor = editor_new(subject->scenario != NULL ? scenario_text(subject->scenario) : "");
+    editor_add(editor, "%s", lines);
+    g_autofree char *text = editor_finish(editor);
     g_autoptr(GError) problem = NULL;
     struct scenario *scenario = scenario_parse("", text, strlen(text), 1, run_live_vocabulary(), &problem);
     if (scenario == NULL) {
@@ -51,19 +52,17 @@ static bool add_lines(struct subject *subject, const char *origin, const char *l
 /* Turns the line that gives this setting into a comment, because a scenario may give each only once. */
 static void withdraw_setting(struct subject *subject, enum setting setting)
 {
-    g_auto(GStrv) lines = g_strsplit_set(subject->scenario->text, "\n", -1);
-    g_autoptr(GRegex) statement = g_regex_new("^\\s*(?:set\\s+)?([^\\s=#]+)", G_REGEX_RAW, 0, NULL);
-    for (char **line = lines; *line != NULL; line++) {
-        g_autoptr(GMatchInfo) match = NULL;
-        g_autofree char *name = g_regex_match(statement, *line, 0, &match) ? g_match_info_fetch(match, 1) : NULL;
+    struct statements **all = &subject->scenario->statements;
+    struct scenario_editor *editor = editor_new(statements_text(*all));
+    for (struct scenario_line line = {0}; statements_next(*all, STATEMENT_ANY, &line);) {
         enum setting given;
-        if (name != NULL && setting_find_spelled(name, &given) && given == setting) {
-            g_autofree char *before = *line;
-            *line = g_strconcat("# ", before, NULL);
+        if (statement_setting(&line, &given) && given == setting) {
+            editor_comment_out(editor, line.number);
         }
     }
-    g_free(subject->scenario->text);
-    subject->scenario->text = g_strjoinv("\n", lines);
+    g_autofree char *text = editor_finish(editor);
+    statements_free(*all);
+    *all = statements_new(text, 1);
 }
 
 /* ---- the file ---- */
@@ -320,7 +319,11 @@ bool subject_read(struct subject *subject, const char *path, const struct subjec
     *subject = (struct subject){.remarks = g_ptr_array_new_with_free_func(g_free)};
     bool ok = options->service != NULL || is_zoo_cfg(path) ? read_zoo_cfg(subject, path, options, error)
                                                            : read_scenario(subject, path, error);
-    zoo_cfg_caveats(ok ? subject->scenario->text : "", &subject->refusals, &subject->unsimulated);
+    g_autofree char *ensemble = ok ? scenario_ensemble_lines(subject->scenario->statements) : NULL;
+    zoo_cfg_caveats(ensemble != NULL ? ensemble
+                    : ok             ? scenario_text(subject->scenario)
+                                     : "",
+                    &subject->refusals, &subject->unsimulated);
     return ok && add_settings(subject, options, error) && add_places(subject, options, error) &&
            (subject->is_complete || add_clients(subject, error));
 }

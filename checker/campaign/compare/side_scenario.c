@@ -5,35 +5,11 @@
 
 #include "sim/host/status.h"
 #include "sim/plugin/exec/exec.h"
-#include "sim/scenario/program_line.h"
 #include "sim/scenario/protocol_path.h"
-#include "sim/scenario/role_file.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/scenario_query.h"
+#include "sim/scenario/statement_parts.h"
 #include "sim/words/printable.h"
-
-#define STATEMENT "protocol"
-
-static char *without_comment(const char *text)
-{
-    char *rest = g_strdup(text);
-    for (char *at = rest; *at != '\0'; at++) {
-        if (g_ascii_isspace(at[0]) && at[1] == '#') {
-            at[1] = '\0';
-        }
-    }
-    return g_strstrip(rest);
-}
-
-/* Returns the file that a `protocol` or `program` line names as a new string, or NULL for another line. */
-static char *protocol_in(const char *line)
-{
-    const char *rest = line + strspn(line, " \t");
-    if (!g_str_has_prefix(rest, STATEMENT) || !g_ascii_isspace(rest[strlen(STATEMENT)])) {
-        return program_line_file(line);
-    }
-    return without_comment(rest + strlen(STATEMENT));
-}
 
 /* The folder may be another checkout of the whole project, or only the one that holds the protocol. */
 static char *find_in_folder(const char *folder, const char *path)
@@ -91,45 +67,41 @@ static char *absolute_path(const char *path)
 }
 
 /* With an absolute path, no side takes the protocol from its own library. */
-static bool set_protocol(char **line, const char *scenario, const char *name, const struct side *side,
-                         const char *named, GError **error)
+static char *find_protocol(const char *scenario, const char *name, const struct side *side, const char *named,
+                           GError **error)
 {
     g_autofree char *own = protocol_path_find(scenario, name);
     if (named == NULL && own == NULL) {
         g_set_error(error, USAGE_ERROR, 0, "%s: there is no file '%.200s' beside the scenario or in the current folder",
                     scenario, name);
-        return false;
+        return NULL;
     }
     g_autofree char *file =
         named == NULL ? g_strdup(own) : choose_protocol(side, named, own != NULL ? own : name, error);
-    g_autofree char *path = file == NULL ? NULL : absolute_path(file);
-    if (path == NULL) {
-        return false;
+    return file == NULL ? NULL : absolute_path(file);
+}
+
+/* Both sides run the same file of a role.  If it is missing, the sides say so. */
+static bool set_file(struct scenario_editor *editor, const struct scenario_line *line, const char *scenario,
+                     const struct side *side, const char *named, GError **error)
+{
+    g_autofree char *name = statement_file(line);
+    if (name == NULL || line->kind == STATEMENT_NODES) {
+        g_autofree char *file = name == NULL ? NULL : protocol_path_find(scenario, name);
+        g_autofree char *path = file == NULL ? NULL : absolute_path(file);
+        if (path != NULL) {
+            statement_set_file(editor, line, path);
+        }
+        return true;
     }
-    if (strchr(path, '\n') != NULL || strstr(path, " #") != NULL) {
+    g_autofree char *path = find_protocol(scenario, name, side, named, error);
+    if (path != NULL && !statement_set_file(editor, line, path)) {
         g_autofree char *shown = printable_line(path);
         g_set_error(error, USAGE_ERROR, 0, "%s: a scenario cannot name a path with a newline or ' #'; move the file",
                     shown);
         return false;
     }
-    if (!program_line_set_file(line, path)) {
-        g_free(*line);
-        *line = g_strconcat(STATEMENT " ", path, NULL);
-    }
-    return true;
-}
-
-/* Both sides run the same file there.  If it is missing, the sides say so. */
-static void set_role_file(char **line, const char *scenario)
-{
-    const char *start = role_file_in(*line);
-    g_autofree char *name = start == NULL ? NULL : without_comment(start);
-    g_autofree char *file = name == NULL ? NULL : protocol_path_find(scenario, name);
-    if (file != NULL) {
-        g_autofree char *path = absolute_path(file);
-        g_autofree char *before = *line;
-        *line = g_strdup_printf("%.*s%s", (int)(start - before), before, path);
-    }
+    return path != NULL;
 }
 
 static bool prepare(struct comparison *comparison, guint scenario, const char *text, guint which, GError **error)
@@ -137,15 +109,15 @@ static bool prepare(struct comparison *comparison, guint scenario, const char *t
     const char *path = comparison->order->scenarios[scenario];
     const char *named = which == BASE ? comparison->order->base.protocol : comparison->order->changed.protocol;
     struct side *side = &comparison->sides[which];
-    g_auto(GStrv) lines = g_strsplit_set(text, "\n", -1);
-    bool has_protocol = false;
-    for (char **line = lines; *line != NULL; line++) {
-        g_autofree char *name = protocol_in(*line);
-        if (name != NULL && !set_protocol(line, path, name, side, named, error)) {
-            return false;
-        }
-        set_role_file(line, path);
-        has_protocol = has_protocol || name != NULL;
+    g_autoptr(owned_statements) all = statements_new(text, 1);
+    struct scenario_editor *editor = editor_new(text);
+    bool ok = true, has_protocol = statements_have(all, STATEMENT_PROTOCOL) || statements_have(all, STATEMENT_PROGRAM);
+    for (struct scenario_line line = {0}; ok && statements_next(all, STATEMENT_ANY, &line);) {
+        ok = set_file(editor, &line, path, side, named, error);
+    }
+    g_autofree char *joined = editor_finish(editor);
+    if (!ok) {
+        return false;
     }
     if (named != NULL && !has_protocol) {
         g_set_error(error, USAGE_ERROR, 0, "--%s-protocol: %s has no 'protocol' line to replace", side->name, path);
@@ -157,7 +129,6 @@ static bool prepare(struct comparison *comparison, guint scenario, const char *t
         return true;
     }
     char *copy = g_strdup_printf("%s/%s-%u.scn", comparison->scratch, side->name, scenario);
-    g_autofree char *joined = g_strjoinv("\n", lines);
     g_ptr_array_add(side->files, copy);
     return g_file_set_contents_full(copy, joined, -1, G_FILE_SET_CONTENTS_NONE, 0600, error);
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "protocol/base/ensure.h"
+#include "sim/words/statements.h"
 
 #define OPTIONS_MAX 24U
 #define HELD_LINES_MAX 32U
@@ -249,13 +250,24 @@ static bool applies(const struct choice *choice, const struct aim *aim)
     return choice->scope != (aim->has_one_server ? FOR_ENSEMBLES : FOR_ONE_SERVER);
 }
 
+/* Whether a line `set` or `property` has the name, also with a prefix such as "zookeeper." or with a value. */
+static bool gives(const char *text, const char *name)
+{
+    g_autoptr(owned_statements) all = statements_new(text, 1);
+    bool does = false;
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        bool is_setting = (line.kind == STATEMENT_SET || line.kind == STATEMENT_PROPERTY) && line.count > 1;
+        does |= is_setting && strstr(line.words[1].text, name) != NULL;
+    }
+    return does;
+}
+
 /* A scenario may give a setting only once. */
 static void add_switches(const struct aim *aim, const GPtrArray *switches, const char *before, GString *text)
 {
     for (guint i = 0; i < switches->len; i++) {
         g_auto(GStrv) words = g_strsplit(switches->pdata[i], " ", 3);
-        if ((aim->switches >> i % 32 & 1) != 0 && strstr(before, words[1]) == NULL &&
-            strstr(text->str, words[1]) == NULL) {
+        if ((aim->switches >> i % 32 & 1) != 0 && !gives(before, words[1]) && !gives(text->str, words[1])) {
             g_string_append_printf(text, "%s\n", (const char *)switches->pdata[i]);
         }
     }

@@ -12,7 +12,7 @@
 #include "sim/host/scratch.h"
 #include "sim/host/terminal.h"
 #include "sim/plugin/exec/exec.h"
-#include "sim/scenario/program_line.h"
+#include "sim/scenario/statement_parts.h"
 
 #define SHORT_COMMIT 10
 #define REACHING_COMPARED 2U
@@ -212,41 +212,26 @@ static char *protocol_in_copy(const struct guard_base *base, const char *protoco
 
 /* ---- running it ---- */
 
-/* Returns NULL if the revision lacks one of the programs. */
-static char *write_programs_of_revision(const struct guard_base *base, const struct scenario *scenario)
-{
-    g_autofree char *own = scenario_plugins_text(scenario);
-    g_auto(GStrv) lines = g_strsplit_set(own, "\n", -1);
-    for (char **line = lines; *line != NULL; line++) {
-        g_autofree char *file = program_line_file(*line);
-        g_autofree char *copied = protocol_in_copy(base, file);
-        if (copied != NULL) {
-            program_line_set_file(line, copied);
-        } else if (file != NULL) {
-            return NULL;
-        }
-    }
-    g_autofree char *text = g_strjoinv("\n", lines);
-    return scratch_file(".scn", text, NULL);
-}
-
-/* Returns the path of a temporary scenario that names the revision's protocol, or NULL. */
+/* Returns the path of a temporary scenario that names the revision's protocol or programs, or NULL if it lacks one. */
 static char *write_for_revision(const struct guard *guard, const char *path)
 {
-    struct scenario *scenario = scenario_load(path, guard->seed, run_vocabulary(), NULL);
-    const struct plugin_program *program = scenario == NULL ? NULL : scenario->plugins.program;
-    g_autofree char *copied = protocol_in_copy(&guard->base, program == NULL ? NULL : program->full_path);
-    char *written = NULL;
-    if (exec_has_programs(program)) {
-        written = write_programs_of_revision(&guard->base, scenario);
-    } else if (copied != NULL) {
-        g_autofree char *own = scenario_plugins_text(scenario);
-        g_autoptr(GString) text = g_string_new(own);
-        g_string_replace(text, program->full_path, copied, 0);
-        written = scratch_file(".scn", text->str, NULL);
+    g_autoptr(owned_scenario) scenario = scenario_load(path, guard->seed, run_vocabulary(), NULL);
+    if (scenario == NULL || scenario->plugins.program == NULL) {
+        return NULL;
     }
-    scenario_free(scenario);
-    return written;
+    g_autofree char *own = scenario_plugins_text(scenario);
+    g_autoptr(owned_statements) all = statements_new(own, guard->seed);
+    struct scenario_editor *editor = editor_new(own);
+    bool has_all = true;
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        g_autofree char *file = statement_file(&line);
+        if (file != NULL && (line.kind != STATEMENT_NODES || g_str_equal(file, scenario->plugins.program->full_path))) {
+            g_autofree char *copied = protocol_in_copy(&guard->base, file);
+            has_all &= copied != NULL && statement_set_file(editor, &line, copied);
+        }
+    }
+    g_autofree char *text = editor_finish(editor);
+    return has_all ? scratch_file(".scn", text, NULL) : NULL;
 }
 
 struct child *guard_run_base(const struct guard *guard, char **arguments, const char *path)

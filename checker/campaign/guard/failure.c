@@ -117,12 +117,10 @@ static char *command_line(char **arguments, const char *path, char **flaws)
 /* Returns the statements of a scenario without its comments and empty lines, and frees the text. */
 static char *only_statements(char *text)
 {
-    g_auto(GStrv) lines = g_strsplit_set(text, "\n", -1);
+    g_autoptr(owned_statements) all = statements_new(text, 0);
     GString *statements = g_string_new(NULL);
-    for (char **line = lines; *line != NULL; line++) {
-        if (*g_strstrip(*line) != '\0' && **line != '#') {
-            g_string_append_printf(statements, "%s\n", *line);
-        }
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        g_string_append_printf(statements, "%s\n", line.raw);
     }
     g_free(text);
     return g_string_free(statements, FALSE);

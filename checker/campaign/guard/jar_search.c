@@ -3,6 +3,7 @@
 #include "checker/campaign/guard/jar_bugs.h"
 #include "sim/host/terminal.h"
 #include "sim/text/plural.h"
+#include "sim/words/data_comments.h"
 
 #define TWIN_EVERY 8U                 /* of the short runs */
 #define MIXED_EVERY 7U                /* Two in three of those are upgrades, and the others roll back. */
@@ -140,8 +141,8 @@ static struct guard_failure *run_of(struct guard *guard, const struct trial *tri
         *written =
             (struct guard_target){.part = target->part, .named_after = name, .removes_flaws = target->removes_flaws};
         written->path = guard_file_for(guard, &(struct guard_target){.path = stem}, trial->seed, OUTPUT_SCENARIO);
-        g_autofree char *text =
-            g_strdup_printf("# Written by `zksim guard` for seed %" G_GUINT64_FORMAT ".\n%s", trial->seed, lines);
+        g_autofree char *text = g_strdup_printf("%sguard` for seed %" G_GUINT64_FORMAT ".\n%s",
+                                                comment_mark(COMMENT_WRITTEN), trial->seed, lines);
         g_autoptr(GError) error = NULL;
         if (!output_write(written->path, OUTPUT_SCENARIO, text, strlen(text), &error)) {
             guard_gap(guard, GAP_OUTPUT_LOST, (enum exit_status)status_of_error(error), "%s", error->message);

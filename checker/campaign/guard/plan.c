@@ -132,8 +132,8 @@ static bool can_be_aimed(const struct guard *guard, const struct scenario *scena
         return false;
     }
     g_autofree char *path = g_build_filename(guard->folder, "moved.scn", NULL);
-    g_autoptr(owned_scenario) moved =
-        scenario_parse(path, scenario->text, strlen(scenario->text), guard->seed, run_vocabulary(), NULL);
+    g_autoptr(owned_scenario) moved = scenario_parse(path, scenario_text(scenario), strlen(scenario_text(scenario)),
+                                                     guard->seed, run_vocabulary(), NULL);
     return moved != NULL;
 }
 
@@ -153,7 +153,7 @@ static void add_for_jars(struct planning *planning, const char *path, const stru
     if ((!planning->is_library || is_in_folder(path, "compare")) && !target->removes_flaws) {
         g_ptr_array_add(guard->compared, target_new(guard, PART_COMPARE, path, scenario));
     }
-    target->text = can_be_aimed(guard, scenario) ? g_strdup(scenario->text) : NULL;
+    target->text = can_be_aimed(guard, scenario) ? g_strdup(scenario_text(scenario)) : NULL;
     if (target->text == NULL && !planning->is_library) {
         guard_gap(guard, GAP_LEFT_OUT, STATUS_AS_EXPECTED,
                   "%s got no holds and no twins, because it names a file or sets 'preemption'", path);
@@ -216,7 +216,7 @@ static void hash_input(struct guard *guard, const struct scenario *scenario)
 {
     const struct plugin_program *program = scenario->plugins.program;
     g_autofree char *source = NULL;
-    guard->input_hash = hash_mix(guard->input_hash, g_str_hash(scenario->text));
+    guard->input_hash = hash_mix(guard->input_hash, g_str_hash(scenario_text(scenario)));
     if (program != NULL && program->full_path != NULL && g_file_get_contents(program->full_path, &source, NULL, NULL)) {
         guard->input_hash = hash_mix(guard->input_hash, g_str_hash(source));
     }

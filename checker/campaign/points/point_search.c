@@ -30,7 +30,7 @@ char *point_search_text(const struct point_search *search, const struct point_pa
 {
     g_autofree char *moved = run_times_replace(search->text, path->times, search->plan.times);
     g_autofree char *lines = point_path_lines(path, &search->plan);
-    return g_strconcat(moved, g_str_has_suffix(moved, "\n") ? "" : "\n", lines, NULL);
+    return g_strconcat(moved, lines, NULL);
 }
 
 void point_search_print_unfinished(const struct point_search *search, GString *out)

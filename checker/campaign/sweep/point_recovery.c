@@ -5,6 +5,7 @@
 #include "checker/expect/expect.h"
 #include "checker/passes/programs/inspect.h"
 #include "protocol/base/ensure.h"
+#include "sim/words/scenario_editor.h"
 
 #define SECOND ((int64_t)NS_PER_SECOND)
 #define GROWTH 4 /* of the time after the faults, if no check can say how much it lacks */
@@ -67,16 +68,15 @@ char *run_times_lines(struct run_times times, struct run_times written)
 
 char *run_times_replace(const char *text, struct run_times times, struct run_times written)
 {
-    g_autofree char *all = run_times_lines(times, written);
-    g_auto(GStrv) lines = g_strsplit(g_strchomp(all), "\n", -1);
-    char *result = g_strdup(text);
-    for (char **line = lines; *line != NULL; line++) {
-        g_autofree char *pattern = g_strdup_printf("^[ \t]*%.*s[ \t][^\n]*", (int)strcspn(*line, " "), *line);
-        g_autoptr(GRegex) statement = g_regex_new(pattern, G_REGEX_MULTILINE | G_REGEX_RAW, 0, NULL);
-        g_autofree char *before = result;
-        result = g_regex_replace_literal(statement, before, -1, 0, *line, 0, NULL);
+    g_autofree char *lines = run_times_lines(times, written);
+    g_autoptr(owned_statements) moved = statements_new(lines, 0), all = statements_new(text, 0);
+    struct scenario_editor *editor = editor_new(text);
+    for (struct scenario_line line = {0}; statements_next(moved, STATEMENT_ANY, &line);) {
+        for (struct scenario_line old = {0}; statements_next(all, line.kind, &old);) {
+            editor_replace(editor, old.number, line.raw);
+        }
     }
-    return result;
+    return editor_finish(editor);
 }
 
 /* ---- what a run lacks ---- */

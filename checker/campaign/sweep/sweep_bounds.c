@@ -60,7 +60,8 @@ static struct bound *bound_of(struct sweep_bounds *bounds, const char *scenario,
         return bound;
     }
     g_autofree char *line = g_strconcat("expect ", rule, NULL);
-    g_autoptr(GArray) read = expected_all(bytes_of(line));
+    g_autoptr(owned_statements) all = statements_new(line, 0);
+    g_autoptr(GArray) read = expected_all(all);
     if (read->len != 1 || g_array_index(read, struct expected, 0).kind != EXPECTED_BOUND) {
         return NULL;
     }

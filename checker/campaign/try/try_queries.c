@@ -5,12 +5,14 @@
 #include "checker/campaign/try/try_scenario.h"
 #include "protocol/wire/jute.h"
 #include "sim/scenario/scenario_query.h"
-#include "sim/words/query_text.h"
+#include "sim/words/data_comments.h"
 #include "sim/words/rule.h"
+#include "sim/words/scenario_editor.h"
+#include "sim/words/statements.h"
 #include "sim/words/text_file.h"
 
 struct embedding {
-    GString *text;
+    struct scenario_editor *editor;
     GHashTable *paths; /* by base name */
     GError *problem;
 };
@@ -21,20 +23,17 @@ static void embed_file(struct embedding *self, const char *path, const char *nam
     g_autofree char *octets = text_file_read(path, QUERY_OCTETS_MAX, &length, &self->problem);
     g_autofree char *sql = octets == NULL ? NULL : text_decode(path, octets, length, QUERY_OCTETS_MAX, &self->problem);
     if (sql != NULL) {
-        g_autofree char *pattern_of_path = g_regex_escape_string(path, -1);
-        g_autofree char *pattern = g_strdup_printf("\\bquery\\s+\\K%s(?=\\s)", pattern_of_path);
-        g_autoptr(GRegex) mention = g_regex_new(pattern, G_REGEX_RAW, 0, NULL);
-        g_autofree char *text = g_regex_replace_literal(mention, self->text->str, -1, 0, name, 0, NULL);
-        query_text_add(g_string_assign(self->text, text), name, *sql == '\0' ? "\n" : sql);
+        g_autoptr(GString) lines = g_string_new(NULL);
+        comments_add_file(lines, COMMENT_QUERY, name, *sql == '\0' ? "\n" : sql);
+        editor_add(self->editor, "%s", lines->str);
     }
 }
 
-static void embed_rule(struct scenario_line *line, void *embedding)
+static void embed_rule(struct scenario_line *line, struct embedding *self)
 {
-    struct embedding *self = embedding;
     struct rule rule;
     rule_read(line, &rule);
-    if (line->failed || rule.kind != RULE_QUERY || self->problem != NULL) {
+    if (line->failed || rule.kind != RULE_QUERY || statement_has_choice(line) || self->problem != NULL) {
         return;
     }
     const char *path = line->words[rule.other.word].text;
@@ -42,8 +41,14 @@ static void embed_rule(struct scenario_line *line, void *embedding)
     const char *known = g_hash_table_lookup(self->paths, name);
     if (known != NULL && !g_str_equal(known, path)) {
         g_set_error(&self->problem, USAGE_ERROR, 0, "two queries have the name %s; rename one", name);
-    } else if (known == NULL && strchr(path, '/') != NULL && g_utf8_validate(path, -1, NULL)) {
-        embed_file(self, path, name);
+    } else if (strchr(path, '/') != NULL && g_utf8_validate(path, -1, NULL)) {
+        if (known == NULL) {
+            embed_file(self, path, name);
+        }
+        const struct word *word = &line->words[rule.other.word];
+        g_autofree char *text = g_strdup_printf("%.*s%s%s", (int)word->column - 1, line->whole, name,
+                                                line->whole + word->column - 1 + strlen(path));
+        editor_replace(self->editor, line->number, text);
     }
     g_hash_table_insert(self->paths, name, g_strdup(path));
 }
@@ -51,11 +56,15 @@ static void embed_rule(struct scenario_line *line, void *embedding)
 char *try_embed_queries(const char *scenario, GError **error)
 {
     g_autoptr(GHashTable) paths = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    struct embedding self = {g_string_new(scenario), paths, NULL};
-    rule_each_line(bytes_of(scenario), "always", embed_rule, &self);
-    char *text = g_string_free(self.text, self.problem != NULL);
+    g_autoptr(owned_statements) all = statements_new(scenario, 1);
+    struct embedding self = {editor_new(scenario), paths, NULL};
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ALWAYS, &line);) {
+        embed_rule(&line, &self);
+    }
+    char *text = editor_finish(self.editor);
     if (self.problem != NULL) {
         g_propagate_error(error, self.problem);
+        g_clear_pointer(&text, g_free);
     }
     return text;
 }

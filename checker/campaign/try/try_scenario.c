@@ -8,6 +8,8 @@
 #include "sim/scenario/program_line.h"
 #include "sim/scenario/scenario_ensemble.h"
 #include "sim/scenario/scenario_inspect.h"
+#include "sim/scenario/statement_parts.h"
+#include "sim/words/data_comments.h"
 #include "sim/words/printable.h"
 
 #define MS ((int64_t)NS_PER_MS)
@@ -27,7 +29,7 @@ static bool is_variable(const char *word)
 
 static void add_word(GString *text, const char *before, const char *word)
 {
-    g_autofree char *quoted = exec_quote(word);
+    g_autofree char *quoted = g_str_has_suffix(word, "choose") ? g_shell_quote(word) : exec_quote(word); /* no choice */
     g_autoptr(GString) safe = g_string_new(quoted);
     g_string_replace(safe, "#", "''#", 0); /* after a blank it would begin a comment */
     g_string_append_printf(text, " %s%s", before, safe->str);
@@ -164,28 +166,27 @@ static void add_znodes(GString *text, char **znodes)
     }
 }
 
-static bool is_statement(const char *line, const char *const *statements)
+static struct statements *given_lines(const struct try_order *order)
 {
-    line += strspn(line, " \t");
-    g_autofree char *word = g_strndup(line, strcspn(line, " \t"));
-    return g_strv_contains(statements, word);
+    g_autofree char *text = order->lines == NULL ? g_strdup("") : g_strjoinv("\n", order->lines);
+    return statements_new(text, 1);
 }
 
-/* Returns what the user's last such line means alone, or NULL.  A mistake in it is reported with the whole scenario. */
-static struct scenario *parse_given(const struct try_order *order, const char *statement)
+/* Returns what the user's such line means alone, or NULL.  A mistake in it is reported with the whole scenario. */
+static struct scenario *parse_given(const struct try_order *order, enum statement_kind kind)
 {
-    const char *given = NULL;
-    for (char **line = order->lines; line != NULL && *line != NULL; line++) {
-        given = is_statement(*line, (const char *[]){statement, NULL}) ? *line : given;
-    }
-    return given == NULL ? NULL : scenario_parse("try", given, strlen(given), 1, run_live_vocabulary(), NULL);
+    g_autoptr(owned_statements) all = given_lines(order);
+    struct scenario_line line = {0};
+    return statements_next(all, kind, &line)
+               ? scenario_parse("try", line.raw, strlen(line.raw), 1, run_live_vocabulary(), NULL)
+               : NULL;
 }
 
 /* Chaos gets its usual share of a run that would end before it does, and a late quiet phase gets its usual length. */
 static void fit_to_given(struct try_plan *plan)
 {
-    g_autoptr(owned_scenario) run = parse_given(plan->order, "run");
-    g_autoptr(owned_scenario) quiet = parse_given(plan->order, "quiet");
+    g_autoptr(owned_scenario) run = parse_given(plan->order, STATEMENT_RUN);
+    g_autoptr(owned_scenario) quiet = parse_given(plan->order, STATEMENT_QUIET);
     if (run != NULL && run->run_for_ns <= plan->chaos_ms * MS) {
         int64_t share_ms = MAX(run->run_for_ns / MS * CHAOS_S / TRY_RUN_S, 1);
         plan->chaos_ms = share_ms < 1000 ? share_ms : share_ms - share_ms % 1000;
@@ -199,8 +200,8 @@ bool try_plan_begin(struct try_plan *plan, const struct try_order *order, GError
 {
     *plan = (struct try_plan){
         .order = order, .chaos_ms = CHAOS_S * INT64_C(1000), .run_s = order->runs_junit ? TESTS_S : TRY_RUN_S};
-    g_autoptr(GString) text =
-        g_string_new("# Written by `zksim try` for one call.  To keep a change, copy this file.\n");
+    g_autoptr(GString) text = g_string_new(NULL);
+    comment_add(text, COMMENT_WRITTEN, "try` for one call.  To keep a change, copy this file.");
     if (!add_program(plan, text, error)) {
         return false;
     }
@@ -223,18 +224,15 @@ void try_plan_clear(struct try_plan *plan)
 
 /* ---- the stages ---- */
 
-static bool is_given(const struct try_order *order, const char *statement)
+static bool is_given(const struct try_order *order, enum statement_kind kind)
 {
-    bool is = false;
-    for (char **line = order->lines; line != NULL && *line != NULL; line++) {
-        is |= is_statement(*line, (const char *[]){statement, NULL});
-    }
-    return is;
+    g_autoptr(owned_statements) all = given_lines(order);
+    return statements_have(all, kind);
 }
 
 bool try_has_faults(const struct try_order *order)
 {
-    return !order->runs_junit || order->kinds != NULL || order->has_long_pauses || is_given(order, "chaos");
+    return !order->runs_junit || order->kinds != NULL || order->has_long_pauses || is_given(order, STATEMENT_CHAOS);
 }
 
 /* The user's own times were chosen for the usual ones. */
@@ -245,7 +243,8 @@ void try_plan_fit(struct try_plan *plan, const struct try_notes *calm)
     if (order->runs_junit) { /* under faults, a test may wait for timeouts or begin again */
         plan->chaos_ms = 1000 * MAX(1, try_notes_largest(calm, NOTE_NEEDS_S));
         plan->run_s = plan->chaos_ms / 1000 + TESTS_S;
-    } else if (!is_given(order, "chaos") && !is_given(order, "quiet") && !is_given(order, "run")) {
+    } else if (!is_given(order, STATEMENT_CHAOS) && !is_given(order, STATEMENT_QUIET) &&
+               !is_given(order, STATEMENT_RUN)) {
         plan->chaos_ms = 1000 * MAX(CHAOS_S, SESSIONS_OF_CHAOS * plan->session_s);
         plan->run_s =
             plan->chaos_ms / 1000 + MAX(QUIET_S, plan->session_s + SETTLING_S + try_notes_largest(calm, NOTE_NEEDS_S));
@@ -256,7 +255,7 @@ void try_plan_fit(struct try_plan *plan, const struct try_notes *calm)
 bool try_allows(const struct try_order *order, enum fault_kind kind)
 {
     g_auto(GStrv) chosen = order->kinds == NULL ? NULL : g_strsplit(order->kinds, ",", -1);
-    return try_has_faults(order) && !is_given(order, "chaos") &&
+    return try_has_faults(order) && !is_given(order, STATEMENT_CHAOS) &&
            (chosen == NULL || g_strv_contains((const char *const *)chosen, fault_info(kind)->name));
 }
 
@@ -289,10 +288,26 @@ static void add_end_of_chaos(GString *text, const struct try_plan *plan)
     g_string_append_printf(text, "%" PRId64 "%s\n", plan->chaos_ms / (is_short ? 1 : 1000), is_short ? "ms" : "s");
 }
 
-static bool sets_supervisor(const struct try_order *order)
+/* Only chaos has the user's faults, and the questions about them.  Returns whether a line sets the supervisor. */
+static bool add_given(GString *text, const struct try_order *order, enum try_stage stage)
 {
-    g_autofree char *lines = order->lines == NULL ? g_strdup("") : g_strjoinv("\n", order->lines);
-    return g_regex_match_simple("^\\s*set\\s+supervisor\\b", lines, G_REGEX_RAW | G_REGEX_MULTILINE, 0);
+    g_autoptr(owned_statements) all = given_lines(order);
+    struct scenario_editor *editor = editor_new(statements_text(all));
+    bool sets_supervisor = false;
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        enum setting setting;
+        sets_supervisor |= statement_setting(&line, &setting) && setting == SETTING_SUPERVISOR;
+        bool is_fault =
+            statement_is_of_faults(line.kind) && line.kind != STATEMENT_POINT && line.kind != STATEMENT_QUIET;
+        bool is_of_faults = is_fault || line_first_kind(line.raw) == STATEMENT_THEN || line.kind == STATEMENT_EXPECT ||
+                            line.kind == STATEMENT_SOMETIMES || line.kind == STATEMENT_SEEDS;
+        if (stage != TRY_CHAOS && is_of_faults) {
+            editor_replace(editor, line.number, NULL);
+        }
+    }
+    g_autofree char *lines = editor_finish(editor);
+    g_string_append(text, lines);
+    return sets_supervisor;
 }
 
 static void add_chaos(GString *text, const struct try_plan *plan)
@@ -313,30 +328,24 @@ static void add_chaos(GString *text, const struct try_plan *plan)
 char *try_scenario_text(const struct try_plan *plan, enum try_stage stage, const struct try_notes *calm,
                         const GPtrArray *sites)
 {
-    static const char *const of_faults[] = {"chaos",  "at",        "every", "when", "whenever", "quorum",
-                                            "expect", "sometimes", "seeds", "then", NULL};
     const struct try_order *order = plan->order;
     GString *text = g_string_new(plan->head);
-    for (char **line = order->lines; line != NULL && *line != NULL; line++) {
-        if (stage == TRY_CHAOS || !is_statement(*line, of_faults)) {
-            g_string_append_printf(text, "%s\n", *line);
-        }
-    }
+    bool sets_supervisor = add_given(text, order, stage);
     g_autoptr(GPtrArray) habits = calm == NULL ? g_ptr_array_new() : try_notes_texts(calm, NOTE_HABITS);
     for (guint i = 0; i < habits->len; i++) {
         g_string_append_printf(text, "%s\n", (const char *)habits->pdata[i]);
     }
     add_points(text, order, sites);
-    if (stage == TRY_CALM && !sets_supervisor(order)) {
+    if (stage == TRY_CALM && !sets_supervisor) {
         g_string_append(text, "set      supervisor 0\n");
     }
-    if (stage == TRY_CHAOS && try_has_faults(order) && !is_given(order, "chaos")) {
+    if (stage == TRY_CHAOS && try_has_faults(order) && !is_given(order, STATEMENT_CHAOS)) {
         add_chaos(text, plan);
     }
-    if (stage != TRY_CALM && try_has_faults(order) && !is_given(order, "quiet")) {
+    if (stage != TRY_CALM && try_has_faults(order) && !is_given(order, STATEMENT_QUIET)) {
         add_end_of_chaos(g_string_append(text, "quiet    from "), plan);
     }
-    if (!is_given(order, "run")) {
+    if (!is_given(order, STATEMENT_RUN)) {
         g_string_append_printf(text, "run      for %" PRId64 "s\n", plan->run_s);
     }
     return g_string_free(g_string_append(text, "expect   all guarantees\n"), FALSE);

@@ -336,7 +336,7 @@ static void begin_run(const struct scenario *scenario, const struct simulation_o
     judge.lives = is_sampled(scenario, options) ? lives_new() : NULL;
     g_autoptr(GString) run = g_string_new(NULL);
     transcript_put_text(run, scenario->name);
-    transcript_put_octets(run, scenario->text, strlen(scenario->text));
+    transcript_put_octets(run, scenario_text(scenario), strlen(scenario_text(scenario)));
     transcript_put_number(run, options->seed);
     transcript_put_number(run, options->level);
     transcript_put_number(run, options->events_most);

@@ -135,7 +135,7 @@ int64_t check_service(struct history *history, int64_t bound_ns)
         service.since_ns = MAX(ending->time_ns, run->quiet_from_ns);
     }
     int64_t last_bound_ns =
-        record_has_statement(history->record, "program") ? LAST_BOUND_OF_PROGRAMS_NS : LAST_BOUND_NS;
+        record_has_statement(history->record, STATEMENT_PROGRAM) ? LAST_BOUND_OF_PROGRAMS_NS : LAST_BOUND_NS;
     judge_end(&service, run->available_within_ns > 0 ? bound_ns : last_bound_ns);
     g_free(service.attempts);
     g_array_free(endings, TRUE);

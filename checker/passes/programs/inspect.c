@@ -1,6 +1,7 @@
 #include "checker/passes/programs/inspect.h"
 
 #include "checker/passes/programs/versions.h"
+#include "sim/record/statements.h"
 #include "sim/words/rule.h"
 #include "sim/world/fault.h"
 
@@ -102,16 +103,10 @@ static void inspect_failures(const struct inspection *inspection)
     }
 }
 
-static void read_checks(struct scenario_line *line, void *checks)
-{
-    *(unsigned *)checks = inspection_read(line);
-}
-
 void inspect_programs(struct history *history)
 {
     const struct record *record = history->record;
-    unsigned checks = 0;
-    rule_each_line(record_octets(record, record->run.scenario_text), "inspect", read_checks, &checks);
+    unsigned checks = inspection_checks(record_statements(record));
     if (checks == 0) {
         return;
     }

@@ -9,6 +9,7 @@
 #include "checker/passes/programs/possessions.h"
 #include "checker/passes/programs/recurrence.h"
 #include "protocol/wire/op.h"
+#include "sim/record/statements.h"
 #include "sim/words/routine.h"
 #include "sim/words/rule.h"
 #include "sim/world/fault.h"
@@ -237,29 +238,21 @@ static void judge_role(struct recovery_check *self)
 }
 
 /* With other numbers of copies, as when a scenario is shrunk, nobody knows what is usual. */
-static void read_line(struct scenario_line *line, void *check)
+static void read_lines(struct recovery_check *self)
 {
-    struct recovery_check *self = check;
     const struct record *record = self->inspection->record;
-    if (routine_comes_next(line)) {
-        self->has_routines = true;
-        return;
-    }
-    const char *role = habits_read(line, &self->usual);
-    for (guint node = 0; node < record->nodes->len; node++) {
-        g_autofree char *own = node_role(record, node);
-        self->usual.copies -= g_str_equal(own, role);
-    }
-    self->has_lines = true;
-    self->has_other_copies |= self->usual.copies != 0;
-}
-
-static void judge_line(struct scenario_line *line, void *check)
-{
-    struct recovery_check *self = check;
-    if (!routine_comes_next(line)) {
-        self->role = habits_read(line, &self->usual);
-        judge_role(self);
+    for (struct scenario_line line = {0}; statements_next(record_statements(record), STATEMENT_USUALLY, &line);) {
+        if (routine_comes_next(&line)) {
+            self->has_routines = true;
+            continue;
+        }
+        const char *role = habits_read(&line, &self->usual);
+        for (guint node = 0; node < record->nodes->len; node++) {
+            g_autofree char *own = node_role(record, node);
+            self->usual.copies -= g_str_equal(own, role);
+        }
+        self->has_lines = true;
+        self->has_other_copies |= self->usual.copies != 0;
     }
 }
 
@@ -279,31 +272,22 @@ static void warn_of_lines(const struct recovery_check *self, const char *reason)
     recurrence_doubt(self->inspection, reason);
 }
 
-static void read_need(struct scenario_line *line, void *longest_ns)
-{
-    int64_t *need_ns = longest_ns;
-    if (routine_comes_next(line)) {
-        struct routine routine;
-        routine_read(line, &routine);
-        *need_ns = MAX(*need_ns, routine.within_ns);
-        routine_clear(&routine);
-    } else {
-        struct habits usual = {0};
-        habits_read(line, &usual);
-        *need_ns = MAX(*need_ns, MAX(usual.ends_ns, WRITER_GAPS * usual.gap_ns));
-    }
-}
-
 int64_t programs_judged_at_ns(const struct record *record)
 {
     int64_t need_ns = LOOK_NS;
-    rule_each_line(record_octets(record, record->run.scenario_text), "usually", read_need, &need_ns);
+    for (struct scenario_line line = {0}; statements_next(record_statements(record), STATEMENT_USUALLY, &line);) {
+        if (routine_comes_next(&line)) {
+            struct routine routine;
+            routine_read(&line, &routine);
+            need_ns = MAX(need_ns, routine.within_ns);
+            routine_clear(&routine);
+        } else {
+            struct habits usual = {0};
+            habits_read(&line, &usual);
+            need_ns = MAX(need_ns, MAX(usual.ends_ns, WRITER_GAPS * usual.gap_ns));
+        }
+    }
     return settled_period(record, record->run.simulated_ns).from_ns + need_ns;
-}
-
-static void read_checks(struct scenario_line *line, void *checks)
-{
-    *(unsigned *)checks = inspection_read(line);
 }
 
 bool programs_lack_usual(const struct history *history)
@@ -311,9 +295,8 @@ bool programs_lack_usual(const struct history *history)
     const struct record *record = history->record;
     g_autofree bool *runs = g_new0(bool, record->nodes->len + 1);
     struct recovery_check self = {.inspection = &(struct inspection){.record = record}, .runs = runs};
-    unsigned checks = 0;
-    rule_each_line(record_octets(record, record->run.scenario_text), "usually", read_line, &self);
-    rule_each_line(record_octets(record, record->run.scenario_text), "inspect", read_checks, &checks);
+    unsigned checks = inspection_checks(record_statements(record));
+    read_lines(&self);
     if (self.has_lines || inspection_first_fault_ns(record) >= CALM_NS || !find_settled(&self, record)) {
         return false;
     }
@@ -338,8 +321,7 @@ void inspect_recovery(const struct inspection *inspection)
     if (inspection->first_fault_ns == RECORD_NEVER) {
         return;
     }
-    struct bytes text = record_octets(record, record->run.scenario_text);
-    rule_each_line(text, "usually", read_line, &self);
+    read_lines(&self);
     if (endless_loop_ends_run(record, record->run.simulated_ns)) { /* what is missing might still have come back */
         self.recurrence = recurrence_new(inspection, settled_period(record, record->run.simulated_ns));
         recurrence_judge_loops(self.recurrence, true);
@@ -353,7 +335,12 @@ void inspect_recovery(const struct inspection *inspection)
     }
     self.recurrence = recurrence_new(inspection, self.settled);
     recurrence_judge_loops(self.recurrence, false);
-    rule_each_line(text, "usually", judge_line, &self);
+    for (struct scenario_line line = {0}; statements_next(record_statements(record), STATEMENT_USUALLY, &line);) {
+        if (!routine_comes_next(&line)) {
+            self.role = habits_read(&line, &self.usual);
+            judge_role(&self);
+        }
+    }
     g_auto(GStrv) roles = program_roles(record);
     for (char **role = roles; *role != NULL && !self.has_lines && inspection->first_fault_ns >= CALM_NS; role++) {
         struct possessions before;

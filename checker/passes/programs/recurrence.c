@@ -9,6 +9,7 @@
 #include "checker/passes/programs/queues.h"
 #include "checker/passes/programs/series.h"
 #include "protocol/wire/op.h"
+#include "sim/record/statements.h"
 
 #define MS ((int64_t)NS_PER_MS)
 #define BACK_OFF_MS_MAX 120000       /* a longer wait is a way to idle */
@@ -37,7 +38,7 @@ struct stop {
 
 GArray *routines_of(const struct record *record)
 {
-    return routines_parse(record_octets(record, record->run.scenario_text));
+    return routines_parse(record_statements(record));
 }
 
 static bool is_failure(const struct observation_row *row)

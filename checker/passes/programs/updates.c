@@ -2,6 +2,7 @@
 #include "checker/passes/programs/derivation.h"
 #include "checker/passes/programs/inspect.h"
 #include "protocol/wire/jute.h"
+#include "sim/record/statements.h"
 #include "sim/words/rule.h"
 
 #define REREAD_NS ((int64_t)NS_PER_SECOND) /* a read so soon after a watch belongs to it */
@@ -73,9 +74,8 @@ struct data_checks {
     bool has_model, has_other;
 };
 
-static void read_rule(struct scenario_line *line, void *context)
+static void read_rule(struct scenario_line *line, struct data_checks *checks)
 {
-    struct data_checks *checks = context;
     struct rule rule;
     rule_read(line, &rule);
     bool has_model = rule.kind == RULE_LINEARIZABLE || rule.kind == RULE_SEQUENTIAL || rule.kind == RULE_AGREE;
@@ -83,18 +83,17 @@ static void read_rule(struct scenario_line *line, void *context)
     checks->has_other |= rule.kind == RULE_QUERY;
 }
 
-static void read_expectation(struct scenario_line *line, void *checks)
-{
-    ((struct data_checks *)checks)->has_other |= line_accept(line, "znode");
-}
-
 /* `overwrite` may have lost an update, or is NULL. */
 static void note_doubts(const struct inspection *inspection, const struct data_version *overwrite)
 {
     struct data_checks checks = {0};
-    struct bytes text = record_octets(inspection->record, inspection->record->run.scenario_text);
-    rule_each_line(text, "always", read_rule, &checks);
-    rule_each_line(text, "expect", read_expectation, &checks);
+    struct statements *all = record_statements(inspection->record);
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ALWAYS, &line);) {
+        read_rule(&line, &checks);
+    }
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_EXPECT, &line);) {
+        checks.has_other |= line_accept(&line, "znode");
+    }
     g_autoptr(GString) note = g_string_new(NULL);
     if (overwrite != NULL) {
         g_string_printf(note,

@@ -96,7 +96,7 @@ static void judge_reader(struct judging *judging, guint node)
                                              ? "A final read did not succeed in time."
                                              : "A node could not be read, because it still owed its user an answer.");
         finding_request(report->finding, (guint)last);
-        if (record_has_statement(record, "program") && !is_final && !has_any_success(judging->history)) {
+        if (record_has_statement(record, STATEMENT_PROGRAM) && !is_final && !has_any_success(judging->history)) {
             finding_detail(report->finding, "a program answers only while it is in zksim.serve() or Sim.serve()");
         }
     }

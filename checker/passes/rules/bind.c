@@ -40,15 +40,8 @@ static int32_t operation_of(const struct record *record, const struct bound_rule
     return rule_ignores(rule, operation) ? -1 : operation;
 }
 
-struct binding {
-    const struct record *record;
-    struct bound_rules *rules;
-};
-
-static void bind_line(struct scenario_line *line, void *self)
+static void bind_line(const struct record *record, struct scenario_line *line, struct bound_rules *rules)
 {
-    const struct record *record = ((struct binding *)self)->record;
-    struct bound_rules *rules = ((struct binding *)self)->rules;
     if (rules->count == RULES_MAX) {
         return; /* the scenario would not have run */
     }
@@ -67,9 +60,6 @@ static void bind_line(struct scenario_line *line, void *self)
     rule_text(line, 0, bound->text);
     bound->may_be_idle = g_str_has_suffix(bound->text, " if any");
     bound->is_unreadable = line->failed;
-    for (uint32_t i = 0; i < line->count; i++) {
-        bound->is_unreadable |= line_begins_choice(line, i);
-    }
     for (uint32_t i = rule.ignored_word; i < rule.ignored_word + rule.ignored_count; i++) {
         const char *name = line->words[i].text;
         int32_t operation =
@@ -90,10 +80,12 @@ static void bind_line(struct scenario_line *line, void *self)
 
 void rules_bind(const struct record *record, struct bound_rules *rules)
 {
-    struct bytes text = record_octets(record, record->run.scenario_text);
     /* Programs that are asked answer as a protocol does. */
-    rules->has_protocol = record_has_statement(record, "protocol") || record_has_statement(record, "ask");
-    rules->has_programs = record_has_statement(record, "program");
+    rules->has_protocol =
+        record_has_statement(record, STATEMENT_PROTOCOL) || record_has_statement(record, STATEMENT_ASK);
+    rules->has_programs = record_has_statement(record, STATEMENT_PROGRAM);
     rules->count = 0;
-    rule_each_line(text, "always", bind_line, &(struct binding){record, rules});
+    for (struct scenario_line line = {0}; statements_next(record_statements(record), STATEMENT_ALWAYS, &line);) {
+        bind_line(record, &line, rules);
+    }
 }

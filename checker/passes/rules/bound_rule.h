@@ -8,7 +8,7 @@
 struct bound_rule {
     enum rule_kind kind;
     char text[RULE_TEXT_MAX]; /* "always at most 1 leads per term", perhaps cut */
-    bool is_unreadable;       /* the line leaves a word to `choose`; only `text` is valid */
+    bool is_unreadable;       /* as in a damaged history; only `text` is valid */
     bool is_of_zookeeper;     /* its requests are those of ZooKeeper's clients, and not of a protocol's users */
     bool may_be_idle;         /* it ends with `if any` */
     char model[RULE_NAME_MAX];

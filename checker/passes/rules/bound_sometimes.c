@@ -3,11 +3,7 @@
 #include <string.h>
 
 #include "checker/passes/rules/bound_rule.h"
-
-struct binding {
-    const struct record *record;
-    struct bound_sometimes *lines;
-};
+#include "sim/record/statements.h"
 
 /* The protocol's own names hide ZooKeeper's.  -1 if neither has it. */
 static int32_t observation_named(const struct record *record, const char *name)
@@ -19,22 +15,17 @@ static int32_t observation_named(const struct record *record, const char *name)
     return observation;
 }
 
-static void bind_line(struct scenario_line *line, void *self)
-{
-    const struct binding *binding = self;
-    int32_t observation = observation_named(binding->record, line_take(line, "an observation"));
-    if (observation >= 0 && binding->lines->count < SOMETIMES_MAX) { /* otherwise the scenario would not have run */
-        g_autofree char *fields = record_meaning(binding->record, observation);
-        sometimes_read(line, observation, fields, &binding->lines->all[binding->lines->count]);
-        binding->lines->count += !line->failed;
-    }
-}
-
 void sometimes_bind(const struct record *record, struct bound_sometimes *lines)
 {
     lines->count = 0;
-    rule_each_line(record_octets(record, record->run.scenario_text), "sometimes", bind_line,
-                   &(struct binding){record, lines});
+    for (struct scenario_line line = {0}; statements_next(record_statements(record), STATEMENT_SOMETIMES, &line);) {
+        int32_t observation = observation_named(record, line_take(&line, "an observation"));
+        if (observation >= 0 && lines->count < SOMETIMES_MAX) { /* otherwise the scenario would not have run */
+            g_autofree char *fields = record_meaning(record, observation);
+            sometimes_read(&line, observation, fields, &lines->all[lines->count]);
+            lines->count += !line.failed;
+        }
+    }
 }
 
 void sometimes_count(struct record *record)

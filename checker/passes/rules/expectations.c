@@ -7,6 +7,7 @@
 #include "checker/timeline/downtime.h"
 #include "protocol/wire/jute.h"
 #include "sim/record/remark.h"
+#include "sim/record/statements.h"
 #include "sim/text/json.h"
 #include "sim/words/inspection.h"
 
@@ -35,7 +36,7 @@ char *expectation_seen(const struct record *record, const struct verdict_row *ro
 
 void expectations_json(GString *out, const struct record *record)
 {
-    g_autoptr(GArray) all = expected_all(record_octets(record, record->run.scenario_text));
+    g_autoptr(GArray) all = expected_all(record_statements(record));
     if (all->len == 0) {
         return;
     }
@@ -181,7 +182,7 @@ static bool is_of_exploration(const struct history *history)
 void expectations_judge(struct history *history)
 {
     const struct record *record = history->record;
-    g_autoptr(GArray) all = expected_all(record_octets(record, record->run.scenario_text));
+    g_autoptr(GArray) all = expected_all(record_statements(record));
     g_autoptr(GArray) answers = script_answers(record);
     if (all->len + answers->len == 0 || is_of_exploration(history)) {
         return;

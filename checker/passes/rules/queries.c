@@ -5,8 +5,9 @@
 #include "checker/passes/rules/rules.h"
 #include "sim/record/own_words.h"
 #include "sim/record/record_names.h"
+#include "sim/record/statements.h"
 #include "sim/store/query.h"
-#include "sim/words/query_text.h"
+#include "sim/words/data_comments.h"
 #include "sim/world/fault.h"
 
 #define VIOLATIONS_MAX 1000 /* more are not counted */
@@ -179,8 +180,7 @@ static bool take_row(sqlite3_stmt *row, void *self)
 void rules_judge_query(const struct record *record, const struct bound_rule *rule, struct report *report)
 {
     g_auto(GStrv) words = g_strsplit(rule->text, " ", 4); /* always query FILE finds nothing */
-    g_autofree char *scenario = record_copy(record, record->run.scenario_text);
-    g_autofree char *sql = query_text_find(scenario, words[2]);
+    g_autofree char *sql = comments_query(statements_text(record_statements(record)), words[2]);
     g_autoptr(GError) error = NULL;
     const struct query *query = sql == NULL ? NULL : query_prepare(sql, &error);
     if (sql == NULL) {

@@ -62,7 +62,7 @@ static void judge_rule(struct history *history, const struct bound_rule *rule)
 {
     struct report *report = rule_report(history->reports, rule->text);
     if (rule->is_unreadable) {
-        report->unknown = "a rule cannot leave a word to 'choose'; write the rule out";
+        report->unknown = "the history's text of this rule is no valid rule";
         return;
     }
     switch (rule->kind) {

@@ -9,6 +9,7 @@
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
 #include "sim/record/remark.h"
+#include "sim/record/statements.h"
 #include "sim/words/order.h"
 #include "sim/words/printable.h"
 
@@ -54,7 +55,7 @@ static struct arrow read_arrow(struct scenario_line *line, uint32_t first, uint3
 }
 
 /* `self` maps the number of a client to the arrows of its script.  0 stands for `script clients`. */
-static void read_line(struct scenario_line *line, void *self)
+static void read_line(struct scenario_line *line, GHashTable *self)
 {
     bool has_number = line_accept(line, "client") && line_peek(line) != NULL;
     gpointer client = GUINT_TO_POINTER(has_number ? (guint)g_ascii_strtoull(line_peek(line), NULL, 10) : 0);
@@ -78,7 +79,9 @@ static void read_line(struct scenario_line *line, void *self)
 static GHashTable *read_scripts(const struct record *record)
 {
     GHashTable *scripts = g_hash_table_new_full(NULL, NULL, NULL, free_arrows);
-    rule_each_line(record_octets(record, record->run.scenario_text), "script", read_line, scripts);
+    for (struct scenario_line line = {0}; statements_next(record_statements(record), STATEMENT_SCRIPT, &line);) {
+        read_line(&line, scripts);
+    }
     return scripts;
 }
 

@@ -6,6 +6,7 @@
 #include "checker/passes/rules/expectations.h"
 #include "protocol/wire/op.h"
 #include "sim/record/added_requests.h"
+#include "sim/record/statements.h"
 #include "sim/words/order.h"
 #include "sim/words/printable.h"
 #include "sim/words/rule.h"
@@ -143,16 +144,13 @@ static char *words_of(const struct record *record, const struct stale_read *stal
     return printable_line(words->str);
 }
 
-static void match_line(struct scenario_line *line, void *is_found)
-{
-    (void)line_accept(line, "violated");
-    *(bool *)is_found |= line_accept(line, guarantee_info(GUARANTEE_FRESH_READS)->name);
-}
-
 bool stale_reads_are_judged(const struct record *record)
 {
     bool is_found = false;
-    rule_each_line(record_octets(record, record->run.scenario_text), "expect", match_line, &is_found);
+    for (struct scenario_line line = {0}; statements_next(record_statements(record), STATEMENT_EXPECT, &line);) {
+        (void)line_accept(&line, "violated");
+        is_found |= line_accept(&line, guarantee_info(GUARANTEE_FRESH_READS)->name);
+    }
     return is_found;
 }
 

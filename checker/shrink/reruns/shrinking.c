@@ -10,6 +10,7 @@
 #include "sim/host/interrupt.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/text/plural.h"
+#include "sim/words/data_comments.h"
 
 #define SEEDS_ELSEWHERE 400U /* of a smaller climate */
 #define SEEDS_AT_ONCE 4U
@@ -133,7 +134,7 @@ static struct plan *plan_elsewhere(const struct shrink_order *order, struct shri
     struct scenario *scenario = run_load_scenario(order->path, order->seed, order->options, NULL);
     const struct run_options few = with_few_servers(order->options, shrinking->shrink.plan);
     struct plan *plan = NULL;
-    uint64_t seed = find_seed(order, shrinking, scenario->text, &few);
+    uint64_t seed = find_seed(order, shrinking, scenario_text(scenario), &few);
     scenario_free(scenario);
     if (seed != 0) {
         struct record *record = record_new();
@@ -253,10 +254,10 @@ static unsigned count_showing(struct attempt *attempt, const char *text, unsigne
 static char *story_of(const struct shrink_order *order, const struct shrink_outcome *outcome)
 {
     char *repeat = repeat_of_run(order->path, order->seed, order->options);
-    char *story =
-        g_strdup_printf("Shrunk from `%s` of zksim %s (%s, %.0f s).\n%s\nIt also shows with %u of the seeds 1 to %u.",
-                        repeat, program_version, COUNTED(outcome->faults_before, "fault"),
-                        (double)outcome->before_ns / 1e9, outcome->signature, outcome->shows, outcome->shows_of);
+    char *story = g_strdup_printf("%s%s` of zksim %s (%s, %.0f s).\n%s\nIt also shows with %u of the seeds 1 to %u.",
+                                  comment_mark(COMMENT_SHRUNK) + strlen("# "), repeat, program_version,
+                                  COUNTED(outcome->faults_before, "fault"), (double)outcome->before_ns / 1e9,
+                                  outcome->signature, outcome->shows, outcome->shows_of);
     g_free(repeat);
     return story;
 }

@@ -24,12 +24,12 @@
 #define QUEUE_SOURCES 64U
 #define QUEUE_EVENTS 20000000U
 
-static const char scenario_text[] = "title    Five servers, ten clients, mostly reads, on a LAN\n"
-                                    "servers  5\n"
-                                    "clients  10\n"
-                                    "network  lan\n"
-                                    "workload register rate=%u/s read=70%% keys=16 window=16\n"
-                                    "run for  %us\n";
+static const char scenario_lines[] = "title    Five servers, ten clients, mostly reads, on a LAN\n"
+                                     "servers  5\n"
+                                     "clients  10\n"
+                                     "network  lan\n"
+                                     "workload register rate=%u/s read=70%% keys=16 window=16\n"
+                                     "run for  %us\n";
 
 struct case_of_bench {
     const char *name;
@@ -92,7 +92,7 @@ static bool all_hold(const struct record *record)
 static bool measure_run(const struct bench *bench, const struct case_of_bench *which, struct measurement *measurement,
                         GError **error)
 {
-    char *text = g_strdup_printf(scenario_text, which->rate, bench_amount(which->seconds));
+    char *text = g_strdup_printf(scenario_lines, which->rate, bench_amount(which->seconds));
     char *path = which->has_file ? g_strdup_printf("%s/zksim-bench-%d.db", bench->folder, (int)getpid()) : NULL;
     struct scenario *scenario = scenario_parse("bench", text, strlen(text), 1, run_vocabulary(), error);
     struct record *record = record_new();

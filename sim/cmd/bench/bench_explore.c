@@ -15,14 +15,14 @@
 #define REPETITIONS_MAX 100U
 
 /* Every single step is a transition here: nothing is prompt but starting. */
-static const char scenario_text[] = "title    Three servers, two writes, one crash, step by step\n"
-                                    "servers  3\n"
-                                    "clients  1\n"
-                                    "script client 1: create /a 1, set /a 2\n"
-                                    "run for  10s\n"
-                                    "explore  from established\n"
-                                    "explore  prompt boot\n"
-                                    "explore  crashes 1\n";
+static const char scenario_lines[] = "title    Three servers, two writes, one crash, step by step\n"
+                                     "servers  3\n"
+                                     "clients  1\n"
+                                     "script client 1: create /a 1, set /a 2\n"
+                                     "run for  10s\n"
+                                     "explore  from established\n"
+                                     "explore  prompt boot\n"
+                                     "explore  crashes 1\n";
 
 struct rates {
     double transitions[REPETITIONS_MAX], states[REPETITIONS_MAX]; /* per second of `clock` */
@@ -91,7 +91,7 @@ int bench_explore(unsigned repetitions, enum format format)
 {
     GError *error = NULL;
     struct scenario *scenario =
-        scenario_parse("bench", scenario_text, strlen(scenario_text), 1, run_vocabulary(), &error);
+        scenario_parse("bench", scenario_lines, strlen(scenario_lines), 1, run_vocabulary(), &error);
     if (scenario == NULL) {
         return command_fail(error);
     }

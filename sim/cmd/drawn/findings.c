@@ -9,6 +9,7 @@
 #include "sim/host/budget.h"
 #include "sim/text/json.h"
 #include "sim/text/plural.h"
+#include "sim/words/data_comments.h"
 #include "sim/words/output_file.h"
 #include "sim/words/shell_word.h"
 
@@ -80,7 +81,7 @@ static void print_json(const struct report *report, GString *out)
 static bool write_scenario(const struct findings *findings, struct report *report, GError **error)
 {
     g_autofree char *name = g_strdup_printf("drawn-%" PRIu64 ".scn", report->growth->outline.seed);
-    g_autofree char *text = g_strdup_printf("# Found by `%s`.\n%s", report->command, report->text);
+    g_autofree char *text = g_strdup_printf("%s%s`.\n%s", comment_mark(COMMENT_FOUND), report->command, report->text);
     report->path = g_build_filename(findings->folder, name, NULL);
     if (!output_write(report->path, OUTPUT_SCENARIO, text, strlen(text), error)) {
         g_clear_pointer(&report->path, g_free);

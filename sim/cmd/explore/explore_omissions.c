@@ -73,13 +73,10 @@ static void warn_of_scenario(const struct explorer *explorer, struct record *rec
 
 char *omissions_of_faults(const struct scenario *scenario)
 {
-    if (scenario->faults->len == 0 && !scenario->has_chaos) {
-        return NULL;
-    }
-    return g_strdup_printf("the search ignores the scenario's %s; it tried only the faults of its plan",
-                           !scenario->has_chaos        ? "fault lines"
-                           : scenario->faults->len > 0 ? "fault lines and chaos"
-                                                       : "chaos");
+    g_autofree char *names = statements_left_out(scenario->statements, ENGINE_STATES);
+    return names == NULL
+               ? NULL
+               : g_strdup_printf("the search ignores the scenario's %s; it tried only the faults of its plan", names);
 }
 
 static void warn_of_faults(const struct scenario *scenario, struct record *record)

@@ -19,7 +19,9 @@
 #include "sim/scenario/scenario_ensemble.h"
 #include "sim/text/json.h"
 #include "sim/text/plural.h"
+#include "sim/words/data_comments.h"
 #include "sim/words/printable.h"
+#include "sim/words/scenario_editor.h"
 
 static const struct {
     const char *reason, *text;
@@ -240,9 +242,14 @@ static void print_json(const struct points_order *order, const struct exploratio
 /* Its seed is that of the search, and its jar must be found from another folder. */
 static bool write_scenario(const struct points_order *order, const char *text, GError **error)
 {
-    g_autoptr(GRegex) replaced =
-        g_regex_new("^[ \t]*(seeds|simulation|apache)[ \t].*\n", G_REGEX_MULTILINE | G_REGEX_RAW, 0, NULL);
-    g_autofree char *rest = g_regex_replace_literal(replaced, text, -1, 0, "", 0, NULL);
+    g_autoptr(owned_statements) all = statements_new(text, order->seed);
+    struct scenario_editor *editor = editor_new(text);
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        if (line.kind == STATEMENT_SEEDS || line.kind == STATEMENT_SIMULATION || line.kind == STATEMENT_APACHE) {
+            editor_replace(editor, line.number, NULL);
+        }
+    }
+    g_autofree char *rest = editor_finish(editor);
     g_autoptr(GString) whole = g_string_new(rest);
     GQuark jar = (GQuark)order->scenario->settings.value[SETTING_APACHE];
     if (jar != 0 && !scenario_add_apache(whole, g_quark_to_string(jar), error)) {
@@ -250,7 +257,8 @@ static bool write_scenario(const struct points_order *order, const char *text, G
     }
     g_string_append_printf(whole, "seeds    %" PRIu64 "\n", order->seed);
     g_autofree char *relocated = protocol_path_relocate(whole->str, order->output->schedule);
-    g_string_printf(whole, "# Written by `zksim explore` for seed %" PRIu64 ".\n%s", order->seed, relocated);
+    g_string_printf(whole, "%sexplore` for seed %" PRIu64 ".\n%s", comment_mark(COMMENT_WRITTEN), order->seed,
+                    relocated);
     return output_write(order->output->schedule, OUTPUT_SCENARIO, whole->str, whole->len, error);
 }
 

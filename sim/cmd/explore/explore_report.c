@@ -23,8 +23,8 @@
 #include "sim/cmd/render/results.h"
 #include "sim/host/terminal.h"
 #include "sim/record/record_names.h"
-#include "sim/scenario/protocol_path.h"
 #include "sim/schedules/replay.h"
+#include "sim/schedules/walk.h"
 #include "sim/text/plural.h"
 #include "sim/words/output_file.h"
 #include "sim/words/shell_word.h"
@@ -554,14 +554,7 @@ static void print_json(GString *out, const struct found *found)
 
 static bool write_schedule(const struct found *found, GError **error)
 {
-    struct schedule *schedule = found->counterexamples->schedule;
-    schedule_comment(schedule, found->explorer->scenario);
-    GString *text = g_string_new(NULL);
-    schedule_print(schedule, text);
-    g_autofree char *relocated = protocol_path_relocate(text->str, found->schedule);
-    bool written = output_write(found->schedule, OUTPUT_SCHEDULE, relocated, strlen(relocated), error);
-    g_string_free(text, TRUE);
-    return written;
+    return walk_save(found->counterexamples->schedule, found->explorer->scenario, found->schedule, error);
 }
 
 /* The search keeps no messages, so the path is replayed with them, as `zksim replay` would read it. */

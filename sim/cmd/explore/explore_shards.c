@@ -7,7 +7,7 @@
 #include "sim/apache/jvm.h"
 #include "sim/cmd/cli/seeds.h"
 #include "sim/run/apache_servers.h"
-#include "sim/scenario/program_line.h"
+#include "sim/scenario/statement_parts.h"
 #include "sim/text/json.h"
 #include "sim/text/json_read.h"
 
@@ -67,16 +67,16 @@ static void hash_file(GChecksum *hash, const char *path)
 static char *inputs_of(const struct scenario *scenario, const struct run_options *options, GError **error)
 {
     g_autoptr(GChecksum) hash = g_checksum_new(G_CHECKSUM_SHA256);
-    g_checksum_update(hash, (const guchar *)scenario->text, -1);
+    g_checksum_update(hash, (const guchar *)scenario_text(scenario), -1);
     const struct scenario_plugins *plugins = &scenario->plugins;
     hash_file(hash, plugins->program == NULL ? NULL : plugins->program->full_path);
     for (size_t i = 0; i < ARRAY_LENGTH(plugins->role_files); i++) {
         hash_file(hash, plugins->role_files[i] == NULL ? NULL : plugins->role_files[i]->full_path);
     }
     g_autofree char *text = scenario_plugins_text(scenario);
-    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
-    for (char **line = lines; *line != NULL; line++) {
-        g_autofree char *program = program_line_file(*line);
+    g_autoptr(owned_statements) all = statements_new(text, 1);
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_PROGRAM, &line);) {
+        g_autofree char *program = statement_file(&line);
         hash_file(hash, program);
     }
     const struct settings *settings =

@@ -20,12 +20,17 @@ static const struct try_note *note_at(const struct try_notes *notes, enum note_k
 
 /* ---- findings ---- */
 
-static void note_data_rule(struct scenario_line *line, void *is_about_data)
+static bool is_about_data(const char *name)
 {
+    g_autoptr(owned_statements) all = statements_new(name, 0);
+    struct scenario_line line = {0};
+    if (!statements_next(all, STATEMENT_ALWAYS, &line)) {
+        return false;
+    }
     struct rule rule;
-    rule_read(line, &rule);
-    *(bool *)is_about_data = rule.kind == RULE_AGREE || rule.kind == RULE_LINEARIZABLE ||
-                             rule.kind == RULE_SEQUENTIAL || rule.kind == RULE_QUERY;
+    rule_read(&line, &rule);
+    return rule.kind == RULE_AGREE || rule.kind == RULE_LINEARIZABLE || rule.kind == RULE_SEQUENTIAL ||
+           rule.kind == RULE_QUERY;
 }
 
 void try_report_hint(const struct try_plan *plan, const struct try_notes *notes, GString *out)
@@ -59,9 +64,7 @@ void try_report_hint(const struct try_plan *plan, const struct try_notes *notes,
         return;
     }
     g_string_append(out, "\nThe program fails without any fault, so no faults were tried.\n");
-    bool is_about_data = false;
-    rule_each_line(bytes_of(finding->name), "always", note_data_rule, &is_about_data);
-    if (!is_about_data) { /* The hints are for a program that cannot do its work at all. */
+    if (!is_about_data(finding->name)) { /* The hints are for a program that cannot do its work at all. */
         g_string_append_printf(out, "%s\n",
                                may_race ? "Its instances may race with each other.  If so, it passes with --copies 1."
                                         : hints[index][1]);

@@ -367,7 +367,7 @@ static void every_scenario_explains_itself(void)
         for (guint k = 0; k < names->len; k++) {
             g_autofree char *path = g_build_filename(folders[i], names->pdata[k], NULL);
             struct scenario *scenario = load(path, 1);
-            CHECK(scenario != NULL && scenario->title != NULL && strstr(scenario->text, "\n# ") != NULL);
+            CHECK(scenario != NULL && scenario->title != NULL && strstr(scenario_text(scenario), "\n# ") != NULL);
             scenario_free(scenario);
         }
     }

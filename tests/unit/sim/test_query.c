@@ -3,7 +3,7 @@
 
 #include "protocol/base/random.h"
 #include "sim/store/query.h"
-#include "sim/words/query_text.h"
+#include "sim/words/data_comments.h"
 #include "tests/support/test.h"
 
 static bool count_row(sqlite3_stmt *row, void *count)
@@ -108,10 +108,10 @@ static void any_text_comes_back(void)
         }
         g_string_append_c(sql, '\n');
         g_autoptr(GString) scenario = g_string_new("run for 1s #sql a.sql| no");
-        query_text_add(scenario, "a.sql", sql->str);
-        query_text_add(scenario, "a.sql2", "other");
-        g_autofree char *found = query_text_find(scenario->str, "a.sql");
-        g_autofree char *absent = query_text_find(scenario->str, "b.sql");
+        comments_add_file(scenario, COMMENT_QUERY, "a.sql", sql->str);
+        comments_add_file(scenario, COMMENT_QUERY, "a.sql2", "other");
+        g_autofree char *found = comments_query(scenario->str, "a.sql");
+        g_autofree char *absent = comments_query(scenario->str, "b.sql");
         CHECK_TEXT(found, sql->str);
         CHECK(absent == NULL);
     }

@@ -148,7 +148,7 @@ static void print_scenario(GString *out, const struct scenario *scenario)
     for (guint i = 0; i < scenario->scripts->len; i++) {
         script_print(&g_array_index(scenario->scripts, struct script, i), NULL, true, out);
     }
-    if (strstr(scenario->text, "explore") != NULL) {
+    if (strstr(scenario_text(scenario), "explore") != NULL) {
         explore_plan_print(&scenario->explore, out);
     }
     print_time(out, scenario->quorum_unless_finale ? "quorum unless finale from" : "quorum from",
@@ -395,18 +395,16 @@ static void every_observation_has_a_meaning(void)
 
 /* ---- the rules about progress ---- */
 
-static void read_whole_rule(struct scenario_line *line, void *rule)
-{
-    rule_read(line, rule);
-    line_end(line);
-    ((struct rule *)rule)->within_ns *= !line->failed;
-}
-
 /* The deadline is 0 if the text is refused. */
 static struct rule rule_of(const GString *text)
 {
     struct rule rule = {0};
-    rule_each_line((struct bytes){(const uint8_t *)text->str, (int32_t)text->len}, "always", read_whole_rule, &rule);
+    g_autoptr(owned_statements) all = statements_new(text->str, 1);
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ALWAYS, &line);) {
+        rule_read(&line, &rule);
+        line_end(&line);
+        rule.within_ns *= !line.failed;
+    }
     return rule;
 }
 

@@ -1,5 +1,6 @@
 /* The conditions of a `sometimes` line. */
 #include "sim/words/sometimes.h"
+#include "sim/words/statements.h"
 #include "tests/support/test.h"
 
 #define ROUNDS 2000
@@ -9,18 +10,15 @@ struct reading {
     bool is_accepted;
 };
 
-static void take(struct scenario_line *line, void *self)
-{
-    struct reading *reading = self;
-    line_take(line, "an observation");
-    sometimes_read(line, OBSERVE_PLUGIN_FIRST, "term, who", &reading->sometimes);
-    reading->is_accepted = !line->failed;
-}
-
 static struct reading read_text(const GString *text)
 {
     struct reading reading = {.is_accepted = false};
-    rule_each_line((struct bytes){(const uint8_t *)text->str, (int32_t)text->len}, "sometimes", take, &reading);
+    g_autoptr(owned_statements) all = statements_new(text->str, 1);
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_SOMETIMES, &line);) {
+        line_take(&line, "an observation");
+        sometimes_read(&line, OBSERVE_PLUGIN_FIRST, "term, who", &reading.sometimes);
+        reading.is_accepted = !line.failed;
+    }
     return reading;
 }
 
