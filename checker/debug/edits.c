@@ -1,6 +1,5 @@
 #include "checker/debug/edits.h"
 
-#include "protocol/base/ensure.h"
 #include "protocol/tree/path.h"
 #include "sim/scenario/program_line.h"
 #include "sim/text/json_read.h"
@@ -336,11 +335,7 @@ char *edits_saved_text(const struct scenario *scenario, uint64_t seed, const cha
 {
     g_autofree char *absolute = scenario_plugins_text(scenario);
     g_autofree char *comment = printable_line(command);
-    struct scenario_editor *editor = editor_new(absolute);
-    for (struct scenario_line line = {0}; statements_next(scenario->statements, STATEMENT_SEEDS, &line);) {
-        editor_replace(editor, line.number, NULL);
-    }
-    g_autofree char *text = editor_finish(editor);
+    g_autofree char *text = editor_without(absolute, STATEMENT_BIT(STATEMENT_SEEDS));
     return g_strdup_printf("# %s\n%sand may no longer fit.\nseeds    %" G_GUINT64_FORMAT "\n%s", comment,
                            comment_mark(COMMENT_SAVED), seed, text);
 }

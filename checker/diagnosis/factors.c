@@ -1,7 +1,5 @@
 #include "checker/diagnosis/factors.h"
 
-#include <string.h>
-
 #include "sim/scenario/statement_parts.h"
 #include "sim/time/setting_spelling.h"
 

@@ -4,9 +4,9 @@
 #include "checker/labs/lab.h"
 #include "sim/scenario/protocol_path.h"
 #include "sim/scenario/scenario_words.h"
-#include "sim/scenario/statement_parts.h"
 #include "sim/words/data_comments.h"
 #include "sim/words/input_file.h"
+#include "sim/words/scenario_editor.h"
 #include "sim/words/text_file.h"
 
 static bool may_be_added(enum statement_kind kind)
@@ -86,12 +86,12 @@ static struct scenario *load_stricter(const struct lab_part *part, const struct 
     if (stricter == NULL) {
         return NULL;
     }
-    g_autoptr(owned_statements) all = statements_new(stricter, seed);
-    struct scenario_editor *editor = editor_new(stricter);
-    struct scenario_line protocol = {0};
-    if (own->plugins.program != NULL && statements_next(all, STATEMENT_PROTOCOL, &protocol)) {
-        statement_set_file(editor, &protocol, own->plugins.program->full_path);
+    g_autofree char *others = editor_without(stricter, STATEMENT_BIT(STATEMENT_PROTOCOL));
+    struct scenario_editor *editor = editor_new("");
+    if (own->plugins.program != NULL) {
+        editor_add(editor, "protocol %s", own->plugins.program->full_path);
     }
+    editor_add(editor, "%s", others);
     for (struct scenario_line line = {0}; statements_next(own->statements, STATEMENT_ANY, &line);) {
         if (may_be_added(line.kind)) {
             editor_add(editor, "%s", line.whole);

@@ -33,6 +33,11 @@ static void take_note_of(struct record *record, const char *path)
     if (record->run.has_real_data) {
         output_keep_private();
     }
+    if (record->run.command.length < 0 && record->run.scenario_text.length > 0) {
+        g_autofree char *stored = record_copy(record, record->run.scenario_text);
+        g_autofree char *text = comments_mend_old_history(stored);
+        record->run.scenario_text = record_string(record, text);
+    }
     if (record->run.simulation == SIMULATION_UNNUMBERED) {
         char *release = record_copy(record, record->run.version);
         record->run.simulation = simulation_of_release(release);

@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-#include "sim/words/data_comments.h"
-
 struct statements *record_statements(const struct record *record)
 {
     struct kept_statements *kept = record->statements;
@@ -12,13 +10,9 @@ struct statements *record_statements(const struct record *record)
         memcmp(&kept->text, &run->scenario_text, sizeof kept->text) == 0) {
         return kept->all;
     }
-    g_autofree char *stored = record_copy(record, run->scenario_text);
-    g_autoptr(GString) text = g_string_new(stored);
-    if (run->command.length < 0) {
-        comments_mend_old_history(text);
-    }
+    g_autofree char *text = record_copy(record, run->scenario_text);
     statements_free(kept->all);
-    *kept = (struct kept_statements){statements_new(text->str, run->seed), run->scenario_text, run->seed};
+    *kept = (struct kept_statements){statements_new(text, run->seed), run->scenario_text, run->seed};
     return kept->all;
 }
 

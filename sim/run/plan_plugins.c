@@ -58,18 +58,14 @@ void plan_plugins_keep(struct plan_plugins *plugins, const struct scenario *scen
 
 void plan_plugins_name_rare_paths(struct plan_plugins *plugins, const GPtrArray *names)
 {
-    g_autoptr(owned_statements) all = statements_new(plugins->lines, 0);
-    struct scenario_editor *editor = editor_new(plugins->lines);
-    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_RARELY, &line);) {
-        editor_replace(editor, line.number, NULL);
-    }
+    g_autofree char *others = editor_without(plugins->lines, STATEMENT_BIT(STATEMENT_RARELY));
+    GString *lines = g_string_new(others);
     for (guint i = 0; i < names->len; i++) {
-        g_autoptr(GString) name = g_string_new(NULL);
-        line_quote(name, names->pdata[i]);
-        editor_add(editor, "rarely   %s", name->str);
+        line_quote(g_string_append(lines, "rarely   "), names->pdata[i]);
+        g_string_append_c(lines, '\n');
     }
     g_free(plugins->lines);
-    plugins->lines = editor_finish(editor);
+    plugins->lines = g_string_free(lines, FALSE);
 }
 
 /* How many of the role are left before this seat. */

@@ -1,7 +1,5 @@
 #include "sim/scenario/role_file.h"
 
-#include <string.h>
-
 #include "sim/plugin/exec/exec.h"
 #include "sim/scenario/protocol_path.h"
 

@@ -218,14 +218,9 @@ static void parse_line(struct parser *parser, struct scenario_line line)
 
 /* ---- the whole ------------------------------------------------------------------------------------------------- */
 
-static uint32_t line_of(const struct parser *parser, const char *statement)
+static void fail_on(struct parser *parser, enum statement_kind statement, const char *message)
 {
-    return parser->said_on[statement_named(statement, strlen(statement))];
-}
-
-static void fail_on(struct parser *parser, const char *statement, const char *message)
-{
-    uint32_t number = line_of(parser, statement);
+    uint32_t number = parser->said_on[statement];
     g_set_error(parser->error, SCENARIO_ERROR, SCENARIO_ERROR_TEXT, "%s:%u:1: %s", parser->file,
                 number == 0 ? MAX(parser->number, 1) : number, message);
 }
@@ -234,39 +229,39 @@ static void fail_on(struct parser *parser, const char *statement, const char *me
 static void check_scenario(struct parser *parser)
 {
     struct scenario *scenario = parser->scenario;
-    bool is_endless = line_of(parser, "run") == 0 && parser->vocabulary->may_be_endless;
+    bool is_endless = parser->said_on[STATEMENT_RUN] == 0 && parser->vocabulary->may_be_endless;
     scenario->run_for_ns = is_endless ? SCENARIO_TIME_NS_MAX : scenario->run_for_ns;
     const int64_t *settings = scenario->settings.value;
     int64_t servers = settings[SETTING_SERVERS] + settings[SETTING_OBSERVERS] + settings[SETTING_SPARES];
     bool may_all_vote = settings[SETTING_SPARES] > 0 || settings[SETTING_RECONFIG_ENABLED] != 0;
-    if (line_of(parser, "run") == 0 && !is_endless) {
-        fail_on(parser, "run", "the scenario never ends; add 'run for TIME'");
+    if (parser->said_on[STATEMENT_RUN] == 0 && !is_endless) {
+        fail_on(parser, STATEMENT_RUN, "the scenario never ends; add 'run for TIME'");
     } else if (scenario->quiet_from_ns >= scenario->run_for_ns) {
-        fail_on(parser, "quiet", "the run ends before that");
+        fail_on(parser, STATEMENT_QUIET, "the run ends before that");
     } else if (scenario->quorum_from_ns >= scenario->run_for_ns) {
-        fail_on(parser, "quorum", "the run ends before that");
+        fail_on(parser, STATEMENT_QUORUM, "the run ends before that");
     } else if (scenario->quiet_from_ns != 0 && scenario->quorum_from_ns >= scenario->quiet_from_ns) {
-        fail_on(parser, "quorum", "'quiet from' has healed everything by then; use an earlier time");
+        fail_on(parser, STATEMENT_QUORUM, "'quiet from' has healed everything by then; use an earlier time");
     } else if (scenario->quorum_unless_finale && !scenario->has_chaos) {
-        fail_on(parser, "quorum", "only chaos has a finale; remove 'unless finale'");
+        fail_on(parser, STATEMENT_QUORUM, "only chaos has a finale; remove 'unless finale'");
     } else if (scenario->quorum_from_ns != 0 && scenario->chaos_from_ns >= scenario->quorum_from_ns) {
-        fail_on(parser, "chaos", "'quorum from' ends all faults before that");
+        fail_on(parser, STATEMENT_CHAOS, "'quorum from' ends all faults before that");
     } else if (scenario->chaos_from_ns >= scenario->run_for_ns) {
-        fail_on(parser, "chaos", "the run ends before that");
+        fail_on(parser, STATEMENT_CHAOS, "the run ends before that");
     } else if (scenario->quiet_from_ns != 0 && scenario->chaos_until_ns > scenario->quiet_from_ns) {
-        fail_on(parser, "chaos", "chaos outlasts 'quiet from'");
+        fail_on(parser, STATEMENT_CHAOS, "chaos outlasts 'quiet from'");
     } else if (scenario->chaos_runs != 0 && scenario->plugins.program != NULL) {
-        fail_on(parser, "chaos", "'runs' is only for ZooKeeper with workloads; leave it out");
+        fail_on(parser, STATEMENT_CHAOS, "'runs' is only for ZooKeeper with workloads; leave it out");
     } else if (scenario->chaos_runs == 1U << CHAOS_RUN_LARGE && !scenario_chaos_draws_load(scenario)) {
-        fail_on(parser, "chaos",
+        fail_on(parser, STATEMENT_CHAOS,
                 "large runs need 'mixed' or 'everything' as the only workload, without 'rate' and 'churn'");
     } else if (scenario->members.count > 0 && settings[SETTING_SERVERS] == 0) {
-        fail_on(parser, "member", "no member votes; add one that is neither an observer nor a spare");
+        fail_on(parser, STATEMENT_MEMBER, "no member votes; add one that is neither an observer nor a spare");
     } else if (servers > SERVER_MEMBERS_MAX) {
-        fail_on(parser, "observers",
+        fail_on(parser, STATEMENT_OBSERVERS,
                 "servers, observers and spares together are more than " G_STRINGIFY(SERVER_MEMBERS_MAX));
     } else if (servers > SERVER_VOTERS_MAX && may_all_vote) {
-        fail_on(parser, "observers",
+        fail_on(parser, STATEMENT_OBSERVERS,
                 "where reconfigurations can make every server a voter, there can be " G_STRINGIFY(SERVER_VOTERS_MAX));
     }
 }
@@ -274,13 +269,14 @@ static void check_scenario(struct parser *parser)
 /* A transaction of sites of its own is the whole world. */
 static void check_sites(struct parser *parser)
 {
-    static const char *const others[] = {"servers",  "observers", "member", "clients",
-                                         "workload", "script",    "chaos",  "quorum"};
+    static const enum statement_kind others[] = {STATEMENT_SERVERS, STATEMENT_OBSERVERS, STATEMENT_MEMBER,
+                                                 STATEMENT_CLIENTS, STATEMENT_WORKLOAD,  STATEMENT_SCRIPT,
+                                                 STATEMENT_CHAOS,   STATEMENT_QUORUM};
     if (parser->scenario->commit.means != COMMIT_BY_SITES) {
         return;
     }
     for (size_t i = 0; i < ARRAY_LENGTH(others) && *parser->error == NULL; i++) {
-        if (line_of(parser, others[i]) != 0) {
+        if (parser->said_on[others[i]] != 0) {
             fail_on(parser, others[i],
                     "an atomic commit without ZooKeeper cannot have servers or clients; remove them");
         }
@@ -296,7 +292,7 @@ static void check_roles(struct parser *parser)
         int role = program_find(&plugins->program->roles, taken[i]);
         for (uint32_t k = 0; k < plugins->roster.count && *parser->error == NULL; k++) {
             if (plugins->roster.seats[k].role == role) {
-                fail_on(parser, "servers",
+                fail_on(parser, STATEMENT_SERVERS,
                         "the protocol calls its own nodes like ZooKeeper's servers; rename that role in its file");
             }
         }
@@ -317,41 +313,43 @@ static bool restarts_work(const struct scenario *scenario)
 
 static void check_programs(struct parser *parser)
 {
-    static const char *const theirs[] = {"inspect", "znode"};
+    static const enum statement_kind theirs[] = {STATEMENT_INSPECT, STATEMENT_ZNODE};
     const struct scenario *scenario = parser->scenario;
-    if (line_of(parser, "program") != 0) {
+    if (parser->said_on[STATEMENT_PROGRAM] != 0) {
         struct node_set setup = program_line_setup(&scenario->plugins);
         if (node_set_count(&setup) > 0 && !scenario->inspection.is_on) {
-            fail_on(parser, "program", PROGRAM_SETUP " needs the line 'inspect'; add it");
+            fail_on(parser, STATEMENT_PROGRAM, PROGRAM_SETUP " needs the line 'inspect'; add it");
         } else if (!restarts_work(scenario)) {
-            fail_on(parser, "program", "ZKSIM_RESTART needs the value 'always' and the line 'inspect'");
+            fail_on(parser, STATEMENT_PROGRAM, "ZKSIM_RESTART needs the value 'always' and the line 'inspect'");
         } else if (!programs_have_order(scenario->plugins.program)) {
-            fail_on(parser, "program", PROGRAM_AFTER " has to name another program, which does not wait for this one");
+            fail_on(parser, STATEMENT_PROGRAM,
+                    PROGRAM_AFTER " has to name another program, which does not wait for this one");
         }
         return;
     }
     for (size_t i = 0; i < ARRAY_LENGTH(theirs) && *parser->error == NULL; i++) {
-        if (line_of(parser, theirs[i]) != 0) {
+        if (parser->said_on[theirs[i]] != 0) {
             fail_on(parser, theirs[i], "this line is only for programs; add a line 'program FILE', or remove it");
         }
     }
     if (*parser->error == NULL && (scenario->chaos_session_ns != 0 || scenario->chaos_pause_ns != 0)) {
-        fail_on(parser, "chaos", "'session' and 'pause' are only for programs; leave them out");
+        fail_on(parser, STATEMENT_CHAOS, "'session' and 'pause' are only for programs; leave them out");
     }
 }
 
 /* The nodes of a protocol of one's own may have ZooKeeper's servers beside them, and are their only clients. */
 static void check_plugins(struct parser *parser)
 {
-    static const char *const others[] = {"clients", "workload", "script", "atomic-commit"};
+    static const enum statement_kind others[] = {STATEMENT_CLIENTS, STATEMENT_WORKLOAD, STATEMENT_SCRIPT,
+                                                 STATEMENT_ATOMIC_COMMIT};
     const struct scenario_plugins *plugins = &parser->scenario->plugins;
-    bool has_programs = line_of(parser, "program") != 0;
+    bool has_programs = parser->said_on[STATEMENT_PROGRAM] != 0;
     parser->scenario->settings.given[SETTING_SERVERS] |= has_programs;
     if (plugins->program != NULL && plugins->roster.count == 0) {
-        fail_on(parser, "protocol", "this protocol has no nodes; add 'nodes N ROLE'");
+        fail_on(parser, STATEMENT_PROTOCOL, "this protocol has no nodes; add 'nodes N ROLE'");
     }
     for (size_t i = 0; plugins->program != NULL && i < ARRAY_LENGTH(others) && *parser->error == NULL; i++) {
-        if (line_of(parser, others[i]) != 0) {
+        if (parser->said_on[others[i]] != 0) {
             fail_on(
                 parser, others[i],
                 has_programs
@@ -360,9 +358,9 @@ static void check_plugins(struct parser *parser)
                     : "in a scenario with your own protocol, only its nodes are ZooKeeper's clients; remove this line");
         }
     }
-    if (plugins->program != NULL && !has_programs && line_of(parser, "observers") != 0 &&
-        line_of(parser, "servers") == 0) {
-        fail_on(parser, "observers", "observers need ZooKeeper's servers; add 'servers N'");
+    if (plugins->program != NULL && !has_programs && parser->said_on[STATEMENT_OBSERVERS] != 0 &&
+        parser->said_on[STATEMENT_SERVERS] == 0) {
+        fail_on(parser, STATEMENT_OBSERVERS, "observers need ZooKeeper's servers; add 'servers N'");
     }
     if (*parser->error == NULL && scenario_is_mixed(parser->scenario)) {
         check_roles(parser);
@@ -403,7 +401,6 @@ static void parse_all(struct parser *parser, struct statements *all)
             parse_ensemble(parser, false);
         }
     }
-    parser->number = *parser->error == NULL ? statements_line_count(all) : parser->number;
 }
 
 static struct parser parser_new(const struct scenario_source *source, struct scenario *scenario, GError **error)

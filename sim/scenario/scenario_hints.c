@@ -192,7 +192,7 @@ static void offer(GArray *hints, struct hint hint)
     }
 }
 
-static void offer_rewritten(GArray *hints, struct hint from, const char *error, const char *end)
+static void offer_rewritten(GArray *hints, struct hint from, const char *error, const char *text)
 {
     /* These lines hold free text, which a general rewriting could turn into something valid and unwanted.  So they get
      * only the rows that begin with their own word. */
@@ -203,6 +203,7 @@ static void offer_rewritten(GArray *hints, struct hint from, const char *error, 
         if ((!is_free || is_own) && (rewriting->error == NULL || strstr(error, rewriting->error) != NULL) &&
             matches(rewriting->pattern, from.line)) {
             g_autoptr(GString) replacement = g_string_new(rewriting->replacement);
+            g_autofree char *end = end_of_faults(strstr(replacement->str, END) != NULL ? text : "");
             g_string_replace(replacement, END, end, 1);
             offer(hints, (struct hint){replace(rewriting->pattern, from.line, replacement->str),
                                        rewriting->note != NULL ? rewriting->note : from.note, from.is_spelling});
@@ -223,7 +224,6 @@ struct hint scenario_hint(const char *line, const char *text, line_trial *trial,
     }
     g_autoptr(GArray) hints = g_array_new(FALSE, FALSE, sizeof(struct hint));
     g_array_set_clear_func(hints, clear_hint);
-    g_autofree char *end = end_of_faults(text);
     offer(hints, (struct hint){.line = tidy(line)});
     for (guint i = 0; i < hints->len; i++) {
         struct hint hint = g_array_index(hints, struct hint, i);
@@ -232,7 +232,7 @@ struct hint scenario_hint(const char *line, const char *text, line_trial *trial,
             hint.line = g_strdup(hint.line);
             return hint;
         }
-        offer_rewritten(hints, hint, error, end);
+        offer_rewritten(hints, hint, error, text);
         offer(hints, (struct hint){respell(hint.line, error), hint.note, i == 0 || hint.is_spelling});
     }
     return (struct hint){0};

@@ -31,19 +31,21 @@ static uint32_t try_lines(const struct draft *draft, uint32_t count, GError **er
 /* Whether the line may use a name that a statement of this kind brings in. */
 static bool may_use(const char *line, enum statement_kind declaration)
 {
-    enum statement_kind kind = line_first_kind(line);
     if (declaration == STATEMENT_PROTOCOL || declaration == STATEMENT_PROGRAM || declaration == STATEMENT_NODES ||
         declaration == STATEMENT_ENSEMBLE || declaration == STATEMENT_MEMBER ||
         declaration == STATEMENT_ATOMIC_COMMIT) {
+        enum statement_kind kind = line_first_kind(line);
         bool needs_protocol = statement_has(kind, LINE_OWN_NAMES) || kind == STATEMENT_SANITIZE ||
                               kind == STATEMENT_NODES || kind == STATEMENT_DATAGRAMS || kind == STATEMENT_RARELY;
         return statement_has(kind, LINE_NAMES_NODES) || (declaration == STATEMENT_PROTOCOL && needs_protocol);
     }
     if (declaration == STATEMENT_DATACENTER) {
-        return kind == STATEMENT_LATENCY || (kind != STATEMENT_DATACENTER && strstr(line, "datacenter") != NULL);
+        return line_first_kind(line) == STATEMENT_LATENCY ||
+               (line_first_kind(line) != STATEMENT_DATACENTER && strstr(line, "datacenter") != NULL);
     }
     return (declaration == STATEMENT_CANDIDATES && g_regex_match_simple("\\b[A-Z]\\b", line, G_REGEX_RAW, 0)) ||
-           (declaration == STATEMENT_ALWAYS && kind == STATEMENT_EXPECT && strstr(line, "always") != NULL);
+           (declaration == STATEMENT_ALWAYS && line_first_kind(line) == STATEMENT_EXPECT &&
+            strstr(line, "always") != NULL);
 }
 
 /* Their errors might only follow from the wrong line, which has no hint to stand in for it. */
@@ -52,8 +54,9 @@ static void leave_out_users(struct draft *draft, const char *wrong)
     wrong += strspn(wrong, " \t");
     g_autofree char *word = g_strndup(wrong, strcspn(wrong, " \t:="));
     const char *name = nearest_name(word, scenario_statement_names, NULL);
-    for (uint32_t number = draft->wrong + 1; name != NULL && number <= draft->count; number++) {
-        if (may_use(draft->lines[number - 1], line_first_kind(name))) {
+    enum statement_kind kind = line_first_kind(name == NULL ? "" : name);
+    for (uint32_t number = draft->wrong + 1; number <= draft->count; number++) {
+        if (may_use(draft->lines[number - 1], kind)) {
             put_line(draft, number, "");
         }
     }

@@ -21,12 +21,7 @@
 
 static void parse_title(struct scenario_line *line, struct scenario *scenario)
 {
-    line_take(line, "a title");
-    if (line->failed) {
-        return;
-    }
-    scenario->title = g_utf8_make_valid(line->raw + line->words[1].column - 1, -1);
-    line->next = line->count;
+    scenario->title = g_utf8_make_valid(line_take_rest(line, "a title"), -1);
 }
 
 static const char *choice_names(const void *self, size_t index)

@@ -168,10 +168,8 @@ char *comments_of_file(const char *text, const char *path)
     return g_string_free(out, FALSE);
 }
 
-void comments_mend_old_history(GString *text)
+char *comments_mend_old_history(const char *text)
 {
-    const char *comment = strstr(text->str, kinds[COMMENT_OPTION].mark);
-    if (comment != NULL && comment > text->str && !g_ascii_isspace(comment[-1]) && comment[-1] != '#') {
-        g_string_insert_c(text, comment - text->str, '\n');
-    }
+    g_autoptr(GRegex) joined = g_regex_new("(?<=[^\\s#])(?=(# --set \\w+=[^\\s\"]*\n)++\\z)", G_REGEX_RAW, 0, NULL);
+    return g_regex_replace_literal(joined, text, -1, 0, "\n", 0, NULL);
 }

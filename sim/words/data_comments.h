@@ -62,7 +62,7 @@ char *comments_of_file(const char *text, const char *path);
 /* Whether zksim has written the scenario for a failure, so that it may replace the file. */
 bool comments_mark_a_finding(const char *text);
 
-/* Release 1.0.0 joined its first COMMENT_OPTION to a last line that had no newline. */
-void comments_mend_old_history(GString *text);
+/* Release 1.0.0 joined its first COMMENT_OPTION to a last line that had no newline.  Returns a new string. */
+char *comments_mend_old_history(const char *text);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "protocol/base/ensure.h"
 #include "sim/words/data_comments.h"
+#include "sim/words/statements.h"
 
 struct scenario_editor {
     GPtrArray *lines; /* char *; NULL where one is removed */
@@ -65,6 +66,18 @@ char *editor_finish(struct scenario_editor *editor)
     g_ptr_array_unref(editor->lines);
     g_free(editor);
     return g_string_free(text, FALSE);
+}
+
+char *editor_without(const char *text, uint64_t kinds)
+{
+    g_autoptr(owned_statements) all = statements_new(text, 1);
+    struct scenario_editor *editor = editor_new(text);
+    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
+        if ((kinds & STATEMENT_BIT(line.kind)) != 0) {
+            editor_replace(editor, line.number, NULL);
+        }
+    }
+    return editor_finish(editor);
 }
 
 GString *text_end_line(GString *text)

@@ -27,6 +27,9 @@ void editor_comment_out(struct scenario_editor *editor, uint32_t number);
 /* Frees the editor, and returns the text in a new string. */
 char *editor_finish(struct scenario_editor *editor);
 
+/* Returns the text without the statements whose STATEMENT_BIT is in `kinds`, in a new string. */
+char *editor_without(const char *text, uint64_t kinds);
+
 /* Appends a newline, unless the text is empty or ends with one. */
 GString *text_end_line(GString *text);
 

@@ -458,7 +458,8 @@ const char *line_take_rest(struct scenario_line *line, const char *what)
     uint32_t first = line->next;
     line_take(line, what);
     for (uint32_t i = first; i < line->count; i++) {
-        if (line->words[i].is_chosen) {
+        g_autofree char *before = line->words[i].is_chosen ? g_strndup(line->raw, line->words[i].column - 1) : NULL;
+        if (before != NULL && g_shell_parse_argv(before, NULL, NULL, NULL)) { /* otherwise a quote is open there */
             line_fail(line, i, "a file or a command cannot leave a word to 'choose'; write it out, or quote 'choose'");
         }
     }

@@ -11,6 +11,10 @@
 enum statement_kind { STATEMENTS(STATEMENT_ID) STATEMENT_UNKNOWN, STATEMENT_ANY };
 #define STATEMENT_COUNT STATEMENT_UNKNOWN
 
+/* Sets of kinds are masks. */
+#define STATEMENT_BIT(kind) (1ULL << (kind))
+_Static_assert(STATEMENT_ANY < 64, "a bit for each");
+
 /* What a line has to do in a run, or else the run has a gap (sim/run/account.h). */
 enum duty {
     DUTY_NONE,  /* it only describes the run */

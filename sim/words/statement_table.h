@@ -40,7 +40,7 @@
       "the one-way latency between two data centres, in both directions; it adds to that of `network`")                \
     X(DISK, "disk", parse_disk, NONE, VALUE, REWRITTEN, YES, MOOT, YES, 0, "disk PRESET",                              \
       "the latency of every server's disk")                                                                            \
-    X(APACHE, "apache", scenario_parse_apache, NONE, NONE, REWRITTEN, YES, NO, YES, 0, "apache PATH",                  \
+    X(APACHE, "apache", scenario_parse_apache, NONE, NONE, REWRITTEN, YES, PARTLY, YES, 0, "apache PATH",              \
       "Apache's own server runs in place of zksim's: an unpacked release, a built source tree or a jar")               \
     X(PROPERTY, "property", parse_property, NONE, VALUE, REWRITTEN, YES, MOOT, YES, LINE_REPEATS,                      \
       "property NAME VALUE", "gives Apache's own server a system property")                                            \
@@ -114,7 +114,7 @@
       "chooses at random the faults, and everything about the ensemble that the scenario leaves open")                 \
     X(EXPLORE, "explore", scenario_parse_explore, NONE, NONE, REWRITTEN, MOOT, YES, PARTLY,                            \
       LINE_REPEATS | LINE_NAMES_NODES, "explore KEY VALUE", "sets what the model checker may try and when it stops")   \
-    X(QUORUM, "quorum", parse_quorum, QUORUM, CHAOS, AS_FAULTS, YES, MOOT, YES, 0, "quorum from TIME [unless finale]", \
+    X(QUORUM, "quorum", parse_quorum, QUORUM, CHAOS, AS_FAULTS, YES, NO, YES, 0, "quorum from TIME [unless finale]",   \
       "heals only a random quorum and the clients at this time, while the other voters stay dead, paused or cut off; " \
       "no fault begins or ends after it, until `quiet from`; `unless finale` leaves out the seeds whose chaos has a "  \
       "finale")                                                                                                        \
@@ -133,7 +133,7 @@
       "then at TIME FAULT | then at TIME client N: OPERATION, ... | then run for TIME",                                \
       "adds a fault or a client's requests, or makes the run longer; up to that time the run stays the same")          \
     X(THEN_CLIENT, "then", parse_then, SCRIPT, LINE, REWRITTEN, YES, PARTLY, YES,                                      \
-      LINE_REPEATS | LINE_NAMES_NODES | LINE_OWN_NAMES, NULL, NULL)                                                    \
+      LINE_QUOTES | LINE_REPEATS | LINE_NAMES_NODES | LINE_OWN_NAMES, NULL, NULL)                                      \
     X(THEN_RUN, "then", parse_then, NONE, NONE, REWRITTEN, YES, MOOT, YES, LINE_REPEATS, NULL, NULL)                   \
     X(EXPECT, "expect", scenario_parse_expect, CHECK, NONE, REWRITTEN, YES, PARTLY, YES,                               \
       LINE_REPEATS | LINE_QUOTES | LINE_LONG | LINE_NAMES_NODES | LINE_JUDGED,                                         \

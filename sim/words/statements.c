@@ -121,6 +121,9 @@ static void read_line(struct statements *all)
     if (stripped == 0) {
         return;
     }
+    if (stripped > SCENARIO_LINE_OCTETS_MAX && !statement_has(line_first_kind(start), LINE_LONG)) {
+        length = stripped = SCENARIO_LINE_OCTETS_MAX + 1; /* enough for the parser to refuse it */
+    }
     struct scenario_line line = {
         .file = "", .raw = g_string_chunk_insert_len(all->storage, start, (gssize)stripped), .storage = all->storage};
     line_split(&line);
@@ -213,17 +216,12 @@ char *statements_left_out(struct statements *all, enum engine engine)
     GString *names = g_string_new(NULL);
     for (enum statement_kind kind = 0; kind < STATEMENT_COUNT; kind++) {
         const struct statement_info *info = statement_info(kind);
-        const char *name = info->duty == DUTY_FAULT ? "fault lines" : info->name;
+        const char *name = statement_is_of_faults(kind) && kind != STATEMENT_CHAOS ? "fault lines" : info->name;
         if (info->honour[engine] == HONOUR_NO && strstr(names->str, name) == NULL && statements_have(all, kind)) {
             g_string_append_printf(names, "%s%s", names->len == 0 ? "" : " and ", name);
         }
     }
     return g_string_free(names, names->len == 0);
-}
-
-uint32_t statements_line_count(const struct statements *all)
-{
-    return all->number;
 }
 
 char *statement_words(const struct scenario_line *line)

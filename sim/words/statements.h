@@ -34,9 +34,6 @@ bool statements_have(struct statements *all, enum statement_kind kind);
 /* Names the statements that the engine does not honour in a new string, as "fault lines and chaos"; NULL if none. */
 char *statements_left_out(struct statements *all, enum engine engine);
 
-/* The number of the last line that has been read. */
-uint32_t statements_line_count(const struct statements *all);
-
 /* Returns its words as drawn, with one blank between them, in a new string. */
 char *statement_words(const struct scenario_line *line);
 

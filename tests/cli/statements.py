@@ -205,6 +205,26 @@ def test_copy_of_a_missing_file_counts():
 def test_choice_in_a_command_is_refused():
     write(END, "program 1 app.py choose a|b")
     has(call(2, "run", "a.scn"), "a.scn:2:25", "quote 'choose'")
+    write(END, "program 1 app.py 'we choose a|b'")
+    call(0, "run", "a.scn")
+
+
+def test_data_is_no_comment():
+    write("clients 1; run for 2s", 'script client 1: create /a "x# --set y=1" => ok, get /a => "z"')
+    has(call(1, "sweep", "a.scn", "--seeds", "1..1", "-j1"), "script answers")
+
+
+def test_missing_line_is_reported_within_the_file():
+    write("ensemble zoo.cfg", "clients 1")
+    has(attempt("run", "a.scn").stderr, "a.scn:2:1: the scenario never ends")
+
+
+def test_search_names_what_the_table_says_it_ignores():
+    for line, is_ignored in ("apache none", False), ("network wan", False), ("quorum from 1s", True):
+        write(f"servers 1; clients 0; {END}", line)
+        said = attempt("explore", "a.scn", "-j1").stdout
+        check("complete" in said and ("ignores the scenario's fault lines" in said) == is_ignored, said)
+        check(is_ignored or "ignores" not in said, said)
 
 
 run_tests(globals())

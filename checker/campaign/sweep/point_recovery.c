@@ -1,7 +1,5 @@
 #include "checker/campaign/sweep/point_recovery.h"
 
-#include <string.h>
-
 #include "checker/expect/expect.h"
 #include "checker/passes/programs/inspect.h"
 #include "protocol/base/ensure.h"

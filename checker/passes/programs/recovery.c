@@ -11,7 +11,6 @@
 #include "protocol/wire/op.h"
 #include "sim/record/statements.h"
 #include "sim/words/routine.h"
-#include "sim/words/rule.h"
 #include "sim/world/fault.h"
 
 #define SECOND ((int64_t)NS_PER_SECOND)

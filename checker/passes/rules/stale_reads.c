@@ -9,7 +9,6 @@
 #include "sim/record/statements.h"
 #include "sim/words/order.h"
 #include "sim/words/printable.h"
-#include "sim/words/rule.h"
 
 #define NOTES_MAX 5U
 

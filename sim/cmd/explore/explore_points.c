@@ -242,14 +242,8 @@ static void print_json(const struct points_order *order, const struct exploratio
 /* Its seed is that of the search, and its jar must be found from another folder. */
 static bool write_scenario(const struct points_order *order, const char *text, GError **error)
 {
-    g_autoptr(owned_statements) all = statements_new(text, order->seed);
-    struct scenario_editor *editor = editor_new(text);
-    for (struct scenario_line line = {0}; statements_next(all, STATEMENT_ANY, &line);) {
-        if (line.kind == STATEMENT_SEEDS || line.kind == STATEMENT_SIMULATION || line.kind == STATEMENT_APACHE) {
-            editor_replace(editor, line.number, NULL);
-        }
-    }
-    g_autofree char *rest = editor_finish(editor);
+    g_autofree char *rest = editor_without(text, STATEMENT_BIT(STATEMENT_SEEDS) | STATEMENT_BIT(STATEMENT_SIMULATION) |
+                                                     STATEMENT_BIT(STATEMENT_APACHE));
     g_autoptr(GString) whole = g_string_new(rest);
     GQuark jar = (GQuark)order->scenario->settings.value[SETTING_APACHE];
     if (jar != 0 && !scenario_add_apache(whole, g_quark_to_string(jar), error)) {

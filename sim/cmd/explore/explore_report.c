@@ -26,7 +26,6 @@
 #include "sim/schedules/replay.h"
 #include "sim/schedules/walk.h"
 #include "sim/text/plural.h"
-#include "sim/words/output_file.h"
 #include "sim/words/shell_word.h"
 
 #define NAMES_MOST 5   /* of unwatched guarantees, on the screen */
