@@ -9,6 +9,7 @@
 #include "checker/runs/choice.h"
 #include "checker/runs/repeat.h"
 #include "checker/runs/scenario_files.h"
+#include "checker/shrink/reruns/attempt.h"
 #include "checker/shrink/reruns/shrinking.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
@@ -20,7 +21,8 @@
 #include "sim/words/shell_word.h"
 
 #define MILLION UINT64_C(1000000)
-#define QUICK_EFFORT MILLION
+#define QUICK_EFFORT (2 * MILLION) /* about two CPU seconds */
+#define PICTURE_EFFORT MILLION
 #define THOROUGH_EFFORT (10 * MILLION)
 #define STEP_RERUNS 60U /* its bisection takes about so many */
 #define JOBS_MOST 4U    /* counts are short, and each worker may start a JVM */
@@ -58,11 +60,12 @@ static bool can_rerun(const struct record *record)
     return record->run.finished && !has_endless_loop(record);
 }
 
-/* The name of a known bug is the quick diagnosis. */
+/* The name of a known bug is the quick diagnosis.  Real code takes too long to be rerun for an expected violation. */
 static enum effort effort_spent(const struct diagnosis_order *order)
 {
     bool is_named = order->effort == EFFORT_QUICK && order->harm->bug != NULL;
-    return order->is_expected || is_named || !can_rerun(order->harm->record) ? EFFORT_NONE : order->effort;
+    bool is_dear = order->is_expected && attempt_is_external(order->scenario, order->options);
+    return is_dear || is_named || !can_rerun(order->harm->record) ? EFFORT_NONE : order->effort;
 }
 
 bool diagnosis_will_rerun(const struct diagnosis_order *order)
@@ -246,7 +249,7 @@ static void look_closer(const struct diagnosis_order *order, struct reruns *orig
     }
     bool seeks_step = is_thorough || (weight == 1 && reruns_afford(original, STEP_RERUNS));
     bool has_picture = order->wants_picture && can_rerun(order->harm->record) &&
-                       reruns_cost(original) <= QUICK_EFFORT && (weight == 1 || effort != EFFORT_NONE);
+                       reruns_cost(original) <= PICTURE_EFFORT && (weight == 1 || effort != EFFORT_NONE);
     if (diagnosis->record->run.level != RECORD_MESSAGES && (seeks_step || has_picture)) {
         show_run(diagnosis, order->scenario, order->options, run->seed);
     }

@@ -205,9 +205,22 @@ def test_the_processors_change_nothing():
     check(json.loads(one.stdout)["diagnosis"] == diagnose(known("half-remedy")), one.stdout)
 
 
-def test_an_expected_violation_gets_reruns_only_on_request():
-    found = diagnose("3pc-partition")
-    check(having(found, "untested") == having(diagnose(*shlex.split(found["completion"])[2:]), "cause") != [], found)
+def test_an_expected_violation_is_diagnosed_too():
+    for name in "3pc-partition", "recipes/split-brain":
+        found = diagnose(name)
+        check(found["complete"] and having(found, "cause") and "Untested" not in run(name), found)
+
+
+def test_real_code_gets_reruns_of_an_expected_violation_only_on_request():
+    found = diagnose(written("clients 1", "script client 1: create /a", "at 1s wipe-disk servers", "run for 3s",
+                             "expect violated durable-acknowledged-writes"), "--apache=/usr/share/java/zookeeper.jar")
+    check(having(found, "untested") == [3] and found["completion"], found)
+
+
+def test_two_cpu_seconds_reach_for_a_remedy():
+    """It takes more than a million events."""
+    found = diagnose(known("long-pause"))
+    check(found["complete"] and "sessionTimeout" in found["remedy"]["set"], found)
 
 
 def test_the_verdict_comes_before_the_reruns():
