@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "checker/runs/scenario_files.h"
 #include "sim/text/json.h"
 #include "sim/words/printable.h"
 
@@ -10,7 +11,7 @@ void saved_tell(const char *file, uint32_t saved)
     if (!simulation_differs(saved)) {
         return;
     }
-    char *name = printable_line(file);
+    char *name = printable_line(scenario_shown(file));
     fprintf(stderr,
             "zksim: %s was saved by %s zksim, with simulation %u; this one has simulation %d and may run it "
             "differently\n",

@@ -420,3 +420,20 @@ char *scenario_to_type(const char *path)
     g_free(folder);
     return typed;
 }
+
+const char *scenario_shown(const char *path)
+{
+    g_autofree char *name = scenario_to_type(path);
+    return g_intern_string(name);
+}
+
+char *scenario_shown_in(const char *message)
+{
+    const char *end = strstr(message, ".scn: ");
+    if (end == NULL) {
+        return g_strdup(message);
+    }
+    end += strlen(".scn");
+    g_autofree char *path = g_strndup(message, (size_t)(end - message)), *name = scenario_to_type(path);
+    return g_strconcat(name, end, NULL);
+}

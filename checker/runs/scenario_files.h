@@ -24,6 +24,12 @@ char *library_find(const char *name);
 /* What a colleague types who has the program elsewhere: the name of a scenario that came with it, the path of any other; in a new string. */
 char *scenario_to_type(const char *path);
 
+/* The same for text that people read, in a string that lasts.  JSON and JUnit keep the path, which a script can open. */
+const char *scenario_shown(const char *path);
+
+/* Copies an error's message, with the name in place of a leading "PATH: ".  "PATH:LINE:" stays, for editors. */
+char *scenario_shown_in(const char *message);
+
 /* The paths, NULL after the last; those of a folder, with all below it but the folders named above, in the order of their names.  Free with
  * g_strfreev(); NULL on an error. */
 char **scenario_files(char *const *names, GError **error);

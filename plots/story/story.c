@@ -1,4 +1,5 @@
 #include "plots/story/story.h"
+#include "checker/runs/scenario_files.h"
 #include "plots/story/program_text.h"
 #include "plots/story/release_text.h"
 
@@ -125,7 +126,8 @@ void story_add_body(GString *out, const struct record *record, const struct diag
 
 void story_add(GString *out, const struct record *record, const char *repeat, const struct diagnosis *diagnosis)
 {
-    g_autofree char *scenario = g_strdelimit(record_copy(record, record->run.scenario), "\n", ' ');
+    g_autofree char *path = record_copy(record, record->run.scenario);
+    g_autofree char *scenario = g_strdelimit(scenario_to_type(path), "\n", ' ');
     g_autofree char *version = record_copy(record, record->run.version);
     g_autofree char *flaws = record_copy(record, record->run.flaws);
     g_autofree char *release = release_of_run(record);

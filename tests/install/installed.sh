@@ -10,13 +10,14 @@ export XDG_RUNTIME_DIR=$scratch
 library=$prefix/share/zksim/scenarios
 
 # ---- scenarios by name ----
-expect 0 "$library/3pc-partition.scn  seed 1" "$zksim" run 3pc-partition
-expect 0 "$library/recipes/lock.scn" "$zksim" run recipes/lock
-expect 0 "$library/recipes/lock.scn" "$zksim" run lock.scn
-expect 0 "$library/calm.scn" "$zksim" run scenarios/calm.scn
+expect 0 "3pc-partition  seed 1" "$zksim" run 3pc-partition
+expect 0 "$library/3pc-partition.scn" "$zksim" run 3pc-partition --format json
+expect 0 "$library/recipes/lock.scn" "$zksim" run recipes/lock --format json
+expect 0 "$library/recipes/lock.scn" "$zksim" run lock.scn --format json
+expect 0 "$library/calm.scn" "$zksim" run scenarios/calm.scn --format json
 expect 0 '2 runs, 0 not as expected' "$zksim" sweep calm recipes/lock --seeds 1..1
 expect 0 ' runs, 0 not as expected' "$zksim" sweep recipes --seeds 1..1 -j2
-expect 0 "$library/explore/3pc-partition.scn, seed 1: a guarantee breaks" "$zksim" explore 3pc-partition -o found.schedule
+expect 0 "explore/3pc-partition, seed 1: a guarantee breaks" "$zksim" explore 3pc-partition -o found.schedule
 expect 0 'ac-agreement is violated' "$zksim" replay found.schedule
 expect 0 'violated ac-agreement' "$zksim" shrink 3pc-partition --seed 1
 expect 0 'ac-agreement breaks' "$zksim" why 3pc-partition --seed 1 --steps 2 --samples 2
@@ -47,7 +48,7 @@ expect 0 'My own' "$zksim" run mine
 expect 0 'My own' "$zksim" run calm
 expect 0 'My own' "$zksim" list scenarios
 expect_status 1 sh -c "'$zksim' list scenarios | grep -F '$library/calm.scn'"
-expect 0 "$library/recipes/lock.scn" "$zksim" run lock
+expect 0 "$library/recipes/lock.scn" "$zksim" run lock --format json
 rm -r scenarios mine.scn
 
 # ---- a protocol of one's own: made, run, and compiled by hand ----
@@ -57,7 +58,7 @@ expect 2 'already exists' "$zksim" new mine
 expect 2 "letters, digits, '-' and '_'" "$zksim" new ../mine
 if command -v cc > /dev/null; then
     expect 0 'as expected' "$zksim" run mine/mine.scn
-    expect 0 "$library/protocols/raft.scn" "$zksim" run protocols/raft
+    expect 0 "$library/protocols/raft.scn" "$zksim" run protocols/raft --format json
 else
     expect 2 'install the package gcc' "$zksim" run mine/mine.scn
 fi

@@ -3,6 +3,7 @@
 
 #include "checker/campaign/guard/guard.h"
 #include "checker/guarantee.h"
+#include "checker/runs/scenario_files.h"
 #include "protocol/base/ensure.h"
 #include "sim/words/output_folder.h"
 
@@ -104,7 +105,7 @@ static bool count_sightings(struct guard *guard, struct guard_target *target, co
         if (check->kind == ANSWERED_GUARANTEE) {
             continue;
         }
-        g_autofree char *name = g_strdup_printf("%s: '%s'", target->path, check->name);
+        g_autofree char *name = g_strdup_printf("%s: '%s'", scenario_shown(target->path), check->name);
         struct sighting *sighting = g_tree_lookup(guard->unchecked, name);
         if (sighting == NULL) {
             sighting = g_new(struct sighting, 1);
@@ -182,7 +183,7 @@ void guard_read_jar_run(struct guard *guard, struct guard_target *target, const 
     if (run->findings->len == 0 && outcome_status(&run->outcome) != STATUS_AS_EXPECTED && run->outcome.failed == 0 &&
         !target->is_of_library && !target->removes_flaws) {
         /* Without jars such a run fails, for example because a verdict is unknown. */
-        outcome_add_gaps(&guard->outcome, &run->outcome, target->path, STATUS_BROKEN);
+        outcome_add_gaps(&guard->outcome, &run->outcome, scenario_shown(target->path), STATUS_BROKEN);
     } else {
         keep_gaps(guard, target, run->outcome, has_rules, is_first);
     }
@@ -350,7 +351,7 @@ static void read_exploration(struct guard *guard, struct guard_target *target, c
     if (target->checks_only_crashes && target->runs == 0) {
         guard_gap(guard, GAP_LEFT_OUT, STATUS_AS_EXPECTED,
                   "%s was explored only for crashes, because an exploration can follow none of its rules",
-                  target->path);
+                  scenario_shown(target->path));
     }
     target->runs = 1;
     target->complete = end == ANSWERED_COMPLETE;

@@ -76,7 +76,7 @@ static void add_parts(struct guard *guard)
         waiting += target->runs == 0 && !target->is_finished;
         if (target->fair > 0 && target->runs == 0) {
             guard_gap(guard, GAP_BUDGET, STATUS_BROKEN, "no time was left to see whether %s recovers at all",
-                      target->path);
+                      scenario_shown(target->path));
         }
         are_usual = are_usual && (target->is_of_library || target->part == PART_DRAWN);
     }

@@ -1,6 +1,7 @@
 #include "checker/campaign/guard/jars.h"
 
 #include "checker/campaign/guard/jar_bugs.h"
+#include "checker/runs/scenario_files.h"
 #include "sim/host/terminal.h"
 #include "sim/text/plural.h"
 #include "sim/words/data_comments.h"
@@ -294,7 +295,7 @@ static enum campaign_verdict take(void *self, const struct campaign_task *head, 
         struct guard_target written = {0};
         struct guard_failure *run = run_of(guard, &task->trial, task->sides == 1U << BASE ? BASE : CHANGED, &written);
         guard_gap(guard, GAP_WORKER_LOST, STATUS_MACHINE, "%s has no result with seed %" G_GUINT64_FORMAT ": %s",
-                  run->target->path, run->seed, result->child->reason);
+                  scenario_shown(run->target->path), run->seed, result->child->reason);
         guard_failure_free(run);
         g_free(written.path);
         campaign_end(&search->campaign, CAMPAIGN_STOPPED, "a worker died");

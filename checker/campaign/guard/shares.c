@@ -1,4 +1,5 @@
 #include "checker/campaign/guard/guard.h"
+#include "checker/runs/scenario_files.h"
 #include "sim/host/machine_share.h"
 
 /* Every run is charged this much besides its time.  Otherwise a tiny scenario would get as much time as a rich one. */
@@ -137,7 +138,7 @@ void guard_note_cut(struct guard *guard, struct guard_target *target, uint64_t s
     guard->cpu_of_cut += MAX(task->cpu_before + task->cpu_seconds - result->child->cpu_seconds, 0);
     g_array_append_vals(guard->unfinished, &(struct guard_unfinished){target, seed}, 1);
     guard_gap(guard, GAP_BUDGET, may_hang ? STATUS_BROKEN : STATUS_AS_EXPECTED,
-              CAMPAIGN_UNFINISHED "%s seed %" G_GUINT64_FORMAT "%s", target->path, seed,
+              CAMPAIGN_UNFINISHED "%s seed %" G_GUINT64_FORMAT "%s", scenario_shown(target->path), seed,
               may_hang ? ", which may hang" : "");
 }
 

@@ -7,6 +7,7 @@
 
 #include "checker/campaign/merge/search_shard.h"
 #include "checker/campaign/sweep/sweep_json.h"
+#include "checker/runs/scenario_files.h"
 #include "protocol/base/hash.h"
 #include "sim/words/input_file.h"
 
@@ -275,7 +276,7 @@ static bool has_double_run(const struct merge *merge)
         const struct run_line *before = run - 1;
         if (compare_runs(run, before) == 0 && !is_named_twice(merge, merge->scenarios->pdata[run->scenario])) {
             remark(merge, "%s seed %" G_GUINT64_FORMAT " appears twice: in %s and in %s",
-                   (const char *)merge->scenarios->pdata[run->scenario], run->seed, before->file, run->file);
+                   scenario_shown(merge->scenarios->pdata[run->scenario]), run->seed, before->file, run->file);
             return true;
         }
     }

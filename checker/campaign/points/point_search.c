@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "checker/expect/repeatable.h"
+#include "checker/runs/scenario_files.h"
 #include "protocol/base/ensure.h"
 #include "sim/host/terminal.h"
 #include "sim/text/plural.h"
@@ -59,7 +60,7 @@ static void take(void *self, const struct sweep_answer *answer)
         return;
     }
     if (answer->result.has_missed_point) {
-        campaign_end(campaign, CAMPAIGN_REFUSED, "%s seed %" PRIu64 ": %s", answer->path, answer->seed,
+        campaign_end(campaign, CAMPAIGN_REFUSED, "%s seed %" PRIu64 ": %s", scenario_shown(answer->path), answer->seed,
                      path->depth == 0 ? "the run never comes to one of its lines 'point'; remove that line"
                                       : "the program is not deterministic: a replay misses a point of the first run");
         return;

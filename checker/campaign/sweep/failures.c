@@ -5,6 +5,7 @@
 #include "checker/diagnosis/needed_bugs.h"
 #include "checker/expect/judged_run.h"
 #include "checker/guarantee.h"
+#include "checker/runs/scenario_files.h"
 #include "sim/host/interrupt.h"
 #include "sim/text/json.h"
 #include "sim/text/plural.h"
@@ -110,8 +111,9 @@ void failures_sort(GPtrArray *failures)
 
 char *failure_repeat(const struct failure *failure)
 {
-    return failure->command != NULL ? g_strdup(failure->command)
-                                    : g_strdup_printf("%s seed %" G_GUINT64_FORMAT, failure->scenario, failure->seed);
+    return failure->command != NULL
+               ? g_strdup(failure->command)
+               : g_strdup_printf("%s seed %" G_GUINT64_FORMAT, scenario_shown(failure->scenario), failure->seed);
 }
 
 static void explain(struct failure *failure, const struct run_options *options)

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "checker/runs/repeat.h"
+#include "checker/runs/scenario_files.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
 #include "sim/host/terminal.h"
@@ -44,7 +45,7 @@ static void count_run(struct sweep *sweep, const struct campaign_task *task, con
 {
     struct sweep_summary *summary = &sweep->summary;
     sweep_summary_add(summary, &answer->result);
-    outcome_add_gaps(&summary->gaps, &answer->outcome, answer->path, STATUS_BROKEN);
+    outcome_add_gaps(&summary->gaps, &answer->outcome, scenario_shown(answer->path), STATUS_BROKEN);
     sweep_rules_add_run(summary->rules, answer->path, answer->decoded);
     sweep_bounds_add(summary->bounds, answer->path, answer->seed, answer->decoded->json);
     policies_move(answer->decoded->policies, summary->policies);
@@ -80,7 +81,7 @@ static enum campaign_verdict take(void *self, const struct campaign_task *task, 
         count_run(sweep, task, answer);
     } else {
         campaign_end(&sweep->campaign, outcome == SWEEP_MACHINE ? CAMPAIGN_MACHINE_FAILED : CAMPAIGN_REFUSED,
-                     "%s seed %" PRIu64 ": %s", answer->path, task->seed, answer->decoded->run.error);
+                     "%s seed %" PRIu64 ": %s", scenario_shown(answer->path), task->seed, answer->decoded->run.error);
     }
     if (outcome != SWEEP_UNREPEATABLE) {
         sweep->tell(sweep->self, answer);

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "checker/runs/scenario_files.h"
 #include "protocol/wire/jute.h"
 #include "sim/text/json.h"
 #include "sim/text/json_read.h"
@@ -155,7 +156,7 @@ void sweep_bounds_table(const struct sweep_bounds *bounds, GString *out)
             }
             text_table_add(table, "%" G_GUINT64_FORMAT, worst_seed(bound));
         }
-        g_string_append_printf(out, "\n%s:\n", scenario);
+        g_string_append_printf(out, "\n%s:\n", scenario_shown(scenario));
         text_table_plain(table, 0, 2, out);
         text_table_free(table);
     }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "checker/runs/repeat.h"
+#include "checker/runs/scenario_files.h"
 #include "sim/run/saved_simulation.h"
 #include "sim/text/json_read.h"
 #include "sim/words/shell_word.h"
@@ -265,7 +266,7 @@ static bool read_run(struct bytes line, struct sweep_json_run *run, struct sweep
         read_older_gaps(line, &outcome);
     }
     sweep_bounds_add(summary->bounds, scenario, seed, line);
-    outcome_add_gaps(&summary->gaps, &outcome, scenario, STATUS_BROKEN);
+    outcome_add_gaps(&summary->gaps, &outcome, scenario_shown(scenario), STATUS_BROKEN);
     outcome_clear(&outcome);
     *run = (struct sweep_json_run){g_steal_pointer(&scenario), seed, g_ascii_strtoull(digest, NULL, 16),
                                    simulation_of_release(version)};

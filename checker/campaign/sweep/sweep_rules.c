@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "checker/runs/scenario_files.h"
 #include "sim/record/warning.h"
 #include "sim/text/json.h"
 #include "sim/text/json_read.h"
@@ -147,8 +148,8 @@ static bool is_missed(const struct count *sometimes, bool is_whole)
 static char *say_unseen(const struct count *sometimes)
 {
     uint64_t runs = sometimes->runs[RUNS];
-    g_autofree char *text =
-        g_strdup_printf("%s: '%s' was never seen in %s", sometimes->scenario, sometimes->text, COUNTED(runs, "run"));
+    g_autofree char *text = g_strdup_printf("%s: '%s' was never seen in %s", scenario_shown(sometimes->scenario),
+                                            sometimes->text, COUNTED(runs, "run"));
     return printable_line(text);
 }
 
@@ -207,7 +208,7 @@ void sweep_rules_remarks(const struct sweep_rules *rules, bool is_whole, GString
 {
     const struct count *count;
     for (gint i = 0; (count = count_at(rules, SWEEP_COUNT_WARNING, i)) != NULL; i++) {
-        g_autofree char *scenario = printable_line(count->scenario);
+        g_autofree char *scenario = printable_line(scenario_shown(count->scenario));
         g_autofree char *text = printable_line(count->warning.words);
         g_string_append_printf(out, "%s%s, in %s: %s\n", count->warning.is_note ? RECORD_NOTE : "warning: ", scenario,
                                COUNTED(count->runs[RUNS], "run"), text);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "checker/runs/own_protocol.h"
+#include "checker/runs/scenario_files.h"
 #include "protocol/base/hash.h"
 #include "sim/run/simulation_version.h"
 #include "sim/text/json.h"
@@ -227,7 +228,7 @@ static void add_missing(const struct sweep_summary *summary, GString *out)
     sweep_rules_remarks(summary->rules, is_whole(summary), out);
     for (guint i = 0; i < summary->unfinished->len; i++) {
         const struct unfinished_run *run = &g_array_index(summary->unfinished, struct unfinished_run, i);
-        g_autofree char *name = printable_line(run->scenario);
+        g_autofree char *name = printable_line(scenario_shown(run->scenario));
         g_string_append(out, i == 0 ? CAMPAIGN_UNFINISHED : ", ");
         if (i == 0 || run[-1].scenario != run->scenario) {
             g_string_append_printf(out, "%s ", name);

@@ -8,6 +8,7 @@
 #include "checker/expect/repeatable.h"
 #include "checker/runs/own_protocol.h"
 #include "checker/runs/repeat.h"
+#include "checker/runs/scenario_files.h"
 #include "checker/shrink/signature.h"
 #include "protocol/base/ensure.h"
 #include "sim/record/known_bugs.h"
@@ -244,7 +245,8 @@ struct sweep_answer *sweep_worker_run(const struct sweep_job *job, const struct 
         enum sweep_outcome outcome = is_unrepeatable                            ? SWEEP_UNREPEATABLE
                                      : status_of_error(error) == STATUS_MACHINE ? SWEEP_MACHINE
                                                                                 : SWEEP_REFUSED;
-        describe_no_run(job, outcome, error->message, answer);
+        g_autofree char *message = scenario_shown_in(error->message);
+        describe_no_run(job, outcome, message, answer);
     }
     scenario_free(scenario);
     repeat_now_running(NULL, 0, NULL);

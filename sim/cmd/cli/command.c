@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "checker/runs/scenario_files.h"
 #include "sim/host/terminal.h"
 #include "sim/text/colour.h"
 
@@ -44,7 +45,8 @@ int command_fail(GError *error)
 {
     int status = status_of_error(error);
     fputs("zksim: ", stderr);
-    print_to(stderr, error->message);
+    g_autofree char *message = scenario_shown_in(error->message);
+    print_to(stderr, message);
     fputc('\n', stderr);
     g_error_free(error);
     return status;

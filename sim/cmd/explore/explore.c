@@ -11,6 +11,7 @@
 #include "checker/passes/rules/expectations.h"
 #include "checker/runs/choice.h"
 #include "checker/runs/saved.h"
+#include "checker/runs/scenario_files.h"
 #include "plots/page/story_file.h"
 #include "protocol/base/ensure.h"
 #include "sim/cmd/cli/command.h"
@@ -86,7 +87,7 @@ static bool check_subjects(const struct order *order, const struct search_option
     g_set_error(error, USAGE_ERROR, 0,
                 scenario_is_mixed(explorer->scenario) ? "%s: a search of %s cannot watch %s; use 'sweep'"
                                                       : "%s: no node in %s can break %s",
-                option_typed("--guarantee"), explorer->scenario->name,
+                option_typed("--guarantee"), scenario_shown(explorer->scenario->name),
                 guarantee_info((enum guarantee_id)__builtin_ctzll(missing))->name);
     return false;
 }

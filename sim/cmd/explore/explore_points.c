@@ -6,6 +6,7 @@
 #include "checker/campaign/points/exploration.h"
 #include "checker/expect/judged_run.h"
 #include "checker/runs/repeat.h"
+#include "checker/runs/scenario_files.h"
 #include "plots/page/story_file.h"
 #include "plots/story/diagnosis_json.h"
 #include "sim/cmd/failures/failure_screen.h"
@@ -113,7 +114,8 @@ static void print_coverage(const struct exploration *found, GString *out)
 
 static void print_heading(const struct points_order *order, const struct exploration *found, GString *out)
 {
-    g_string_append_printf(out, "%s, seed %" PRIu64 "%s%s: %s, after %s\n", found->search.job.scenarios[0], order->seed,
+    g_string_append_printf(out, "%s, seed %" PRIu64 "%s%s: %s, after %s\n",
+                           scenario_shown(found->search.job.scenarios[0]), order->seed,
                            order->shard == NULL ? "" : ", shard ", order->shard == NULL ? "" : order->shard,
                            ends[end_of(found)].text, COUNTED(found->summary.runs, "run"));
     if (found->failures->len > 0 && end_of(found) != CAMPAIGN_STOPPED) {

@@ -10,6 +10,7 @@
 #include "checker/explore/search/counterexample.h"
 #include "checker/runs/own_protocol.h"
 #include "checker/runs/recorded.h"
+#include "checker/runs/scenario_files.h"
 #include "plots/diagram/summary.h"
 #include "plots/page/story_file.h"
 #include "sim/cmd/explore/explore_assumptions.h"
@@ -643,7 +644,7 @@ static void print_text(GString *out, const struct found *found, const struct exp
     /* The other ends say themselves what is missing. */
     bool looks_whole = explorer->end == SEARCH_COMPLETE || explorer->end == SEARCH_VIOLATION;
     g_autofree char *gaps = looks_whole ? outcome_gaps_text(&found->outcome) : g_strdup("");
-    g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ": %s%s%s\n", explorer->scenario->name,
+    g_string_append_printf(out, "%s, seed %" G_GUINT64_FORMAT ": %s%s%s\n", scenario_shown(explorer->scenario->name),
                            explorer->options.seed, end, *gaps == '\0' ? "" : "; NOT CHECKED: ", gaps);
     g_autoptr(GString) search = g_string_new(NULL);
     g_autoptr(GString) table = g_string_new(NULL);
@@ -705,8 +706,8 @@ static int report_death(const struct explorer *explorer, const struct ci_format 
         outcome_json(out, &outcome);
         json_line_end(out);
     } else {
-        g_string_printf(out, "%s, seed %" G_GUINT64_FORMAT ": %s\n", explorer->scenario->name, explorer->options.seed,
-                        search_end_text(explorer->end));
+        g_string_printf(out, "%s, seed %" G_GUINT64_FORMAT ": %s\n", scenario_shown(explorer->scenario->name),
+                        explorer->options.seed, search_end_text(explorer->end));
     }
     ci_print_outcome(form, explorer->scenario->name, "explore", &outcome, out->str);
     if (error != NULL) {

@@ -12,6 +12,7 @@
 #include "checker/runs/own_protocol.h"
 #include "checker/runs/recorded.h"
 #include "checker/runs/saved.h"
+#include "checker/runs/scenario_files.h"
 #include "checker/subjects/subject.h"
 #include "checker/timeline/downtime.h"
 #include "checker/timeline/outage.h"
@@ -185,8 +186,8 @@ void report_first_lines(GString *out, const struct report_of_run *report)
 {
     const struct record *record = report->record;
     const struct run_info *run = &record->run;
-    g_string_append_printf(out, "%.*s  seed %" G_GUINT64_FORMAT, length_of(run->scenario),
-                           octets_of(record, run->scenario), run->seed);
+    g_autofree char *path = record_copy(record, run->scenario);
+    g_string_append_printf(out, "%s  seed %" G_GUINT64_FORMAT, scenario_shown(path), run->seed);
     g_autofree char *release = release_of_run(record);
     if (release != NULL) {
         g_string_append_printf(out, "  release %s", release);

@@ -8,6 +8,7 @@
 
 #include "checker/campaign/sweep/sweep_summary.h"
 #include "checker/runs/choice.h"
+#include "checker/runs/scenario_files.h"
 #include "sim/text/markdown.h"
 #include "sim/text/plural.h"
 #include "sim/text/table.h"
@@ -324,7 +325,7 @@ void ci_add_summary(enum ci_service service, const struct sweep_summary *summary
 static void add_part(const struct sweep_part *part, GString *out)
 {
     guint scenarios = g_strv_length(part->scenarios);
-    markdown_add_code(out, part->scenarios[0]);
+    markdown_add_code(out, scenario_shown(part->scenarios[0]));
     if (scenarios > 1) {
         g_string_append_printf(out, " and %u more", scenarios - 1);
     }

@@ -257,7 +257,7 @@ static void warn_of_seeds(const struct campaign_seeds *seeds, const struct scena
     if (scenario->has_seeds && (seeds->last < scenario->first_seed || seeds->first > scenario->last_seed)) {
         g_printerr("zksim: %s expects its violation only with seed %" G_GUINT64_FORMAT
                    ", which this sweep leaves out\n",
-                   path, scenario->first_seed);
+                   scenario_shown(path), scenario->first_seed);
     }
 }
 
@@ -306,7 +306,7 @@ static bool check_scenarios(const struct sweep *sweep, const struct run_options 
             *has_real_code |= attempt_is_external(scenario, options);
             g_autofree char *overruled = apache_servers_overruled(scenario, &options->settings);
             if (overruled != NULL) {
-                g_printerr("zksim: %s: %s\n", sweep->job.scenarios[i], overruled);
+                g_printerr("zksim: %s: %s\n", scenario_shown(sweep->job.scenarios[i]), overruled);
             }
         }
         scenario_free(scenario);

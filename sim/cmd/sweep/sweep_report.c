@@ -1,5 +1,6 @@
 #include "sim/cmd/sweep/sweep_report.h"
 
+#include "checker/runs/scenario_files.h"
 #include "checker/timeline/behaviour.h"
 #include "checker/timeline/measures.h"
 #include "sim/cmd/render/results.h"
@@ -9,7 +10,7 @@
 
 static void log_failure(const char *scenario, uint64_t seed, const char *why, const char *repeat, GString *log)
 {
-    char *name = printable_line(scenario);
+    char *name = printable_line(scenario_shown(scenario));
     char *reason = printable_line(why);
     g_string_append_printf(log, "FAILED %s seed %" G_GUINT64_FORMAT ": %s\n       %s\n", name, seed, reason, repeat);
     g_free(reason);
