@@ -230,12 +230,12 @@ static void add_explanation(GString *out, const struct record *record, const str
 {
     g_autofree char *name = record_copy(record, row->guarantee), *explanation = record_copy(record, row->explanation);
     g_autofree char *heading = g_strdup_printf("\n%s is %s:\n", name, record_verdict_name((int32_t)row->verdict));
-    if (strstr(out->str, heading) == NULL) {
-        g_string_append_printf(out, "%s%s\n", heading, explanation);
-    } else {
-        g_string_append_printf(out, "\nThe whole evidence for %s:\n%s\n", name, explanation);
+    bool is_told = strstr(out->str, heading) != NULL;
+    g_string_append_printf(out, is_told ? "\nThe whole evidence for %s:\n" : "\n%s", is_told ? name : heading + 1);
+    g_string_append_printf(out, "%s\n", explanation);
+    if (!is_told || !data_text_tells(finding_of(record, row))) { /* the story has those requests as its picture */
+        program_text_add(out, record, row);
     }
-    program_text_add(out, record, row);
 }
 
 /* What a disk has lost explains the other violations, so it comes first. */
@@ -584,7 +584,7 @@ static void add_facts(GString *out, const struct report_of_run *report)
     add_counts(g_string_append_c(facts, '\n'), record);
     g_autofree char *flaws = record_copy(record, record->run.flaws), *release = release_of_run(record);
     if (release != NULL && *flaws != '\0') { /* the heading lacks those of the release */
-        g_string_append_printf(facts, "flaws: %s\n", flaws);
+        g_string_append_printf(facts, "release %s  flaws: %s\n", release, flaws);
     }
     add_outages(facts, record, true);
     if (outcome_status(report->outcome) != STATUS_AS_EXPECTED || report->is_verbose) {

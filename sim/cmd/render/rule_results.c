@@ -4,6 +4,7 @@
 #include "sim/record/record_names.h"
 
 #define NAME_COLUMNS_LEAST 30 /* as in the table of guarantees */
+#define LINE_MOST 400U        /* nobody wraps the lines of a pipe */
 
 static const struct sometimes_row *sometimes_at(const struct record *record, guint index)
 {
@@ -53,7 +54,8 @@ void rule_results_table(GString *out, const struct record *record)
 static void add_name(GString *line, const char *label, const struct record *record, struct pool_text text)
 {
     g_autofree char *name = record_copy(record, text);
-    g_string_append_printf(line, "%s%s", line->len == 0 ? label : "; ", name);
+    bool is_full = line->len >= LINE_MOST && memchr(line->str + line->len - LINE_MOST, '\n', LINE_MOST) == NULL;
+    g_string_append_printf(line, "%s%s", line->len == 0 ? label : is_full ? ";\n  " : "; ", name);
 }
 
 static void add_lines(GString *out, const struct record *record, bool is_idle)
