@@ -148,6 +148,7 @@ def test_what_gets_no_rerun_is_untested():
     for more in (["workload register rate=10/s value=64KiB read=0%"], ["at 1s clock-jump client 1 1s"] * 70):
         found = diagnose(written(*pause, *more))
         check(2 in having(found, "untested") and found["completion"], found)
+    check("Untested: which of the scenario's lines are causes." in run(f"{SCRATCH.name}/s.scn"), "it is not said")
     smaller = diagnose(*shlex.split(found["completion"])[2:])["smaller"]
     check([factor["text"][:5] for factor in smaller["factors"] if factor["result"] == "cause"] == ["pause"], smaller)
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""tests/cli/library_names.py ZKSIM: text calls a scenario of the library by its name, and scripts still get its path."""
+"""tests/cli/library_names.py ZKSIM: text calls a library scenario by its name, and scripts still get its path."""
 import json
 import os
 import subprocess
