@@ -18,10 +18,10 @@ AHEAD = Path(TOP, "scenarios/explore/session-read-ahead.scn").read_text()
 TIMED = re.compile(r".* per second\n|\r.*?\x1b\[K|\d+(?= CPU s)|(?<=guard FAILED in )\d+|(?<=guard passed in )\d+")
 
 
-def both(*words):
+def both(*words, **variables):
     """Returns what the pipe has got.  The terminal has no width, so that it wraps nothing."""
-    status, shown = run_on_terminal([ZKSIM, *words], FOLDER, columns=0, NO_COLOR="1")
-    screen, pipe = (TIMED.sub("", text) for text in (shown, call(status, *words)))
+    status, shown = run_on_terminal([ZKSIM, *words], FOLDER, columns=0, NO_COLOR="1", **variables)
+    screen, pipe = (TIMED.sub("", text) for text in (shown, call(status, *words, **variables)))
     rest = iter(pipe.splitlines())
     for line in screen.splitlines():
         check(line in rest, f"{words}: the pipe lacks '{line}' at its place:\n{screen}\n{pipe}")
@@ -86,8 +86,8 @@ def test_explore_names_what_was_asked_for():
 
 
 def test_real_code():
-    write("zk.set('/', b'')", "quiet from 3s", seconds=5)
-    in_order(both("explore", "app.scn", "--lost-answers=1", "-j1", "--diagnosis=quick"), "no-crash is violated:\n",
+    write("zk.set('/', b'')", "quiet from 3s", "expect violated no-crash", seconds=5)  # That spares the diagnosis.
+    in_order(both("explore", "app.scn", "--lost-answers=1", "-j1", ZKSIM_DIAGNOSIS="quick"), "no-crash is violated:\n",
              "lose-answer on app-1", "\nNext", "\nguarantee  ", "\ndigest ")
     write("assert False, 'on purpose'")
     in_order(both("try", "app.py", "--copies=1", "--seeds=1", "-j1"), "no-crash is violated:\n", "\nNext",
