@@ -314,3 +314,14 @@ bool judge_warnings(const struct record *record, struct check_outcome *outcome)
     }
     return outcome_status(outcome) == STATUS_AS_EXPECTED;
 }
+
+uint64_t expected_guarantees(const struct scenario *scenario)
+{
+    uint64_t asked = 0;
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        const char *name = g_array_index(scenario->expectations, struct expectation, i).name;
+        enum guarantee_id id;
+        asked |= name != NULL && guarantee_find(name, &id) ? UINT64_C(1) << id : 0;
+    }
+    return asked;
+}

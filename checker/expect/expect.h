@@ -63,4 +63,7 @@ bool judge_warnings(const struct record *record, struct check_outcome *outcome);
 /* judge() of a run that its user ended: what could not be judged until then is no failure, unless the scenario expects something. */
 bool judge_live(const struct scenario *scenario, const struct record *record, struct check_outcome *outcome);
 
+/* A bit for each enum guarantee_id that a line of `expect` names. */
+uint64_t expected_guarantees(const struct scenario *scenario);
+
 #endif

@@ -423,8 +423,13 @@ char *scenario_to_type(const char *path)
 
 const char *scenario_shown(const char *path)
 {
-    g_autofree char *name = scenario_to_type(path);
-    return g_intern_string(name);
+    static const char *last, *shown; /* a sweep asks for each run */
+    if (g_strcmp0(path, last) != 0) {
+        g_autofree char *name = scenario_to_type(path);
+        last = g_intern_string(path);
+        shown = g_intern_string(name);
+    }
+    return shown;
 }
 
 char *scenario_shown_in(const char *message)

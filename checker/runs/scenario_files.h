@@ -24,7 +24,7 @@ char *library_find(const char *name);
 /* What a colleague types who has the program elsewhere: the name of a scenario that came with it, the path of any other; in a new string. */
 char *scenario_to_type(const char *path);
 
-/* The same for text that people read, in a string that lasts.  JSON and JUnit keep the path, which a script can open. */
+/* The same for text that people read, in a string that lasts.  A field of JSON or JUnit keeps the path, for scripts. */
 const char *scenario_shown(const char *path);
 
 /* Copies an error's message, with the name in place of a leading "PATH: ".  "PATH:LINE:" stays, for editors. */

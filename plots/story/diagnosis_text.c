@@ -10,8 +10,6 @@
 #include "sim/text/plural.h"
 #include "sim/time/setting_spelling.h"
 
-#define CAUSES_APART_MAX 2U
-
 static bool has_name(const struct record *record, const struct verdict_row *row)
 {
     const struct finding *finding = finding_of(record, row);
@@ -140,36 +138,6 @@ static void add_group(const struct telling *telling, const struct factor *first)
     add_count(telling->out, &first->count, true);
 }
 
-static bool is_single_fault(const struct factor *factor)
-{
-    return factor->kind == FACTOR_FAULT && factor->result == FACTOR_CAUSE && factor->group == 0;
-}
-
-/* Many faults share one sentence, unless their reruns differ.  Returns whether they do. */
-static bool add_faults_together(const struct telling *telling)
-{
-    g_autoptr(GString) list = g_string_new(NULL);
-    struct seed_count worst = {0};
-    guint count = 0;
-    bool shares = true;
-    for (guint i = 0; i < telling->causes->factors->len; i++) {
-        const struct factor *factor = factor_at(telling->causes->factors, i);
-        if (is_single_fault(factor)) {
-            add_label(&(struct telling){g_string_append(list, count++ == 0 ? "" : "; "), .record = telling->record},
-                      factor);
-            shares &= factor->count.from_ns == 0 && (count == 1 || factor->count.seeds == worst.seeds) &&
-                      factor->count.without == factor->count.alike_without;
-            worst = count == 1 || factor->count.without > worst.without ? factor->count : worst;
-        }
-    }
-    if (shares && count > CAUSES_APART_MAX) {
-        g_string_append_printf(telling->out,
-                               "Causes: %s. Of %u seeds, %u fail with all, and %s%u without one of them.\n", list->str,
-                               worst.seeds, worst.with, worst.without > 0 ? "at most " : "", worst.without);
-    }
-    return shares && count > CAUSES_APART_MAX;
-}
-
 /* The factors with one result share a line.  A smaller run says more about drawn faults than "undecided". */
 static void add_list(const struct telling *telling, enum factor_result result, const char *heading)
 {
@@ -195,22 +163,19 @@ static void add_list(const struct telling *telling, enum factor_result result, c
     }
 }
 
-static void add_factors(const struct telling *telling, bool is_brief)
+static void add_factors(const struct telling *telling)
 {
     const struct causes *causes = telling->causes;
-    g_autoptr(GString) faults = g_string_new(NULL);
-    bool has_faults = is_brief && add_faults_together(&(struct telling){faults, telling->record, causes, NULL});
     unsigned group = 0;
     for (guint i = 0; i < causes->factors->len; i++) {
         const struct factor *factor = factor_at(causes->factors, i);
         if (factor->group > group) { /* their numbers rise with their first members */
             group = factor->group;
             add_group(telling, factor);
-        } else if (factor->result == FACTOR_CAUSE && factor->group == 0 && !(has_faults && is_single_fault(factor))) {
+        } else if (factor->result == FACTOR_CAUSE && factor->group == 0) {
             add_single(telling, factor);
         }
     }
-    g_string_append(telling->out, faults->str);
     if (2 * causes->without_all.alike_without > causes->without_all.alike_with) {
         add_count(g_string_append(telling->out, "These are not all the causes."), &causes->without_all, true);
     }
@@ -236,10 +201,10 @@ static bool has_counts(const GArray *factors)
     return has;
 }
 
-void diagnosis_add_causes(GString *out, const struct diagnosis *diagnosis, bool is_brief)
+void diagnosis_add_causes(GString *out, const struct diagnosis *diagnosis)
 {
     const struct smaller_run *small = diagnosis->small;
-    add_factors(&(struct telling){out, diagnosis->harm->record, &diagnosis->causes, diagnosis}, is_brief);
+    add_factors(&(struct telling){out, diagnosis->harm->record, &diagnosis->causes, diagnosis});
     if (small != NULL) {
         guint faults = 0;
         for (guint i = 0; i < small->causes.factors->len; i++) {
@@ -250,7 +215,7 @@ void diagnosis_add_causes(GString *out, const struct diagnosis *diagnosis, bool 
                                "original has %u in %.1f s.\n",
                                COUNTED(faults, "fault"), diagram_seconds(diagnosis->record->run.simulated_ns),
                                small->faults_before, diagram_seconds(diagnosis->harm->record->run.simulated_ns));
-        add_factors(&(struct telling){out, diagnosis->record, &small->causes, diagnosis}, is_brief);
+        add_factors(&(struct telling){out, diagnosis->record, &small->causes, diagnosis});
     }
     if (has_counts(diagnosis->causes.factors) || has_counts(diagnosis_shown_factors(diagnosis))) {
         g_string_append_printf(out, "These reruns use the seeds from %u upwards.\n", RERUN_FIRST_SEED);
@@ -274,7 +239,7 @@ char *diagnosis_sentences(const struct diagnosis *diagnosis)
         g_autofree char *bugs = cause_sentence(diagnosis->bugs);
         g_string_append_printf(out, "%s\n", bugs);
     }
-    diagnosis_add_causes(out, diagnosis, false);
+    diagnosis_add_causes(out, diagnosis);
     remedy_add(out, diagnosis->harm, diagnosis);
     return g_string_free(out, FALSE);
 }

@@ -11,8 +11,8 @@ const struct finding *diagnosis_harm(const struct record *record);
 /* The violation of the original run that a report tells, with or without a diagnosis. */
 const struct verdict_row *diagnosis_violation(const struct record *record, const struct diagnosis *diagnosis);
 
-/* Adds lines about the causes, the smaller run and the wrong step.  If brief, many causes share a line. */
-void diagnosis_add_causes(GString *out, const struct diagnosis *diagnosis, bool is_brief);
+/* Adds lines about the causes, the smaller run and the wrong step. */
+void diagnosis_add_causes(GString *out, const struct diagnosis *diagnosis);
 
 /* Those lines and the ones of remedy.h, in a new string. */
 char *diagnosis_sentences(const struct diagnosis *diagnosis);

@@ -82,7 +82,7 @@ static void add_causes(GString *out, const struct screen *screen)
     } else {
         cause_text(out, diagnosis->bugs);
     }
-    diagnosis_add_causes(out, diagnosis, true);
+    diagnosis_add_causes(out, diagnosis);
 }
 
 /* The sentences above have the whole text of the harm, of the wrong step and of long waits. */

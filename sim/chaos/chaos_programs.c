@@ -153,7 +153,7 @@ static void add_first_losses(struct planner *planner)
 {
     for (int i = 0; i < FIRST_LOSSES; i++) {
         enum fault_kind kind = draw_kind(planner);
-        if (kind == FAULT_LOSE_ANSWER || kind == FAULT_LOSE_REQUEST) {
+        if (fault_is((int32_t)kind, FAULT_HITS_REQUEST)) {
             add_timed(planner, kind, 0);
         }
     }

@@ -91,7 +91,18 @@ def test_real_code():
              "lose-answer on app-1", "\nNext", "\nguarantee  ", "\ndigest ")
     write("assert False, 'on purpose'")
     in_order(both("try", "app.py", "--copies=1", "--seeds=1", "-j1"), "no-crash is violated:\n", "\nNext",
-             "\nTo reproduce it:", "\nIts page is ")
+             "\nIts page is ", "\nTo reproduce it:", "\nNOT as expected")
+
+
+def test_sweep_names_what_was_asked_for():
+    (FOLDER / "asked.scn").write_text("clients 1\nworkload register\nrun for 1s\nexpect total-order\n")
+    shown = run_on_terminal([ZKSIM, "sweep", "asked.scn", "--seeds=1", "-j1"], FOLDER, columns=0, NO_COLOR="1")[1]
+    check("asked for: total-order holds" in shown, shown)
+
+
+def test_regression_shows_no_met_expectation():
+    shown = both("sweep", "recipes/split-brain", "--regression", "--seeds=1", "-j1")
+    check("FAILED" in shown and " met" not in shown, shown)
 
 
 def test_guard():

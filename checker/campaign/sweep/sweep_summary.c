@@ -135,6 +135,19 @@ struct check_outcome sweep_summary_outcome(const struct sweep_summary *summary)
 
 /* ---- text -------------------------------------------------------------------------------------------------------------- */
 
+static void add_asked(const struct sweep_summary *summary, GString *out)
+{
+    const char *before = "asked for: ";
+    for (size_t i = 0; i < GUARANTEE_COUNT; i++) {
+        if ((summary->asked >> i & 1U) != 0 && summary->violated[i] + summary->unknown[i] == 0) {
+            g_string_append_printf(out, "%s%s %s", before, guarantee_info((enum guarantee_id)i)->name,
+                                   summary->empty[i] == summary->holds[i] ? "had nothing to check" : "holds");
+            before = ", ";
+        }
+    }
+    g_string_append(out, *before == ',' ? "\n" : "");
+}
+
 /* Guarantees that had nothing to check in any run are only counted, so that nobody takes them for kept. */
 void sweep_summary_table(const struct sweep_summary *summary, bool is_brief, GString *out)
 {
@@ -172,6 +185,7 @@ void sweep_summary_table(const struct sweep_summary *summary, bool is_brief, GSt
                                "nothing to check", rows->str);
     }
     g_string_append(out, overlaps ? "'holds' includes the runs with nothing to check\n" : "");
+    add_asked(summary, out);
     if (broken > 0) {
         g_string_append_printf(out, "%s violated in some run, and ",
                                COUNTED_AS(broken, "guarantee is", "guarantees are"));

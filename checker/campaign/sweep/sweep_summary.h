@@ -32,6 +32,7 @@ struct sweep_summary {
     uint64_t digest; /* of all digests, in order */
     struct tally tally;
     uint64_t holds[GUARANTEE_COUNT], violated[GUARANTEE_COUNT], unknown[GUARANTEE_COUNT], empty[GUARANTEE_COUNT];
+    uint64_t asked;                     /* has a bit for each guarantee that a scenario names */
     uint64_t accepted[KNOWN_BUG_COUNT]; /* counts the runs that showed this accepted bug */
     struct sweep_rules *rules;
     struct sweep_bounds *bounds;

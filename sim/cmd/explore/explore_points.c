@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "checker/campaign/points/exploration.h"
+#include "checker/expect/expect.h"
 #include "checker/expect/judged_run.h"
 #include "checker/runs/repeat.h"
 #include "checker/runs/scenario_files.h"
@@ -329,6 +330,7 @@ static int search_and_report(const struct points_order *order, struct exploratio
     }
     interrupt_heed();
     exploration_run(found);
+    found->summary.asked = expected_guarantees(order->scenario);
     shards_end_paths(&order->output->shards, found);
     interrupt_may_end("zksim: interrupted before the answer was printed\n");
     if (found->sweep.campaign.end == CAMPAIGN_REFUSED) {

@@ -31,8 +31,6 @@
 
 #define NAMES_MOST 5   /* of unwatched guarantees, on the screen */
 #define HOLDING_MOST 3 /* of those that hold */
-#define ONLY_A_RUN "because only a run checks the part that applies here"
-#define ONLY_ERRORS "except for protocol errors of learners"
 #define RECOVERY (UINT64_C(1) << GUARANTEE_AVAILABLE_AFTER_HEAL)
 
 struct found {
@@ -266,13 +264,10 @@ static uint64_t watchable(const struct explorer *explorer)
 static uint64_t asked_for(const struct scenario *scenario, const char *option)
 {
     g_auto(GStrv) names = g_strsplit(option != NULL ? option : "", ",", -1);
-    guint count = g_strv_length(names);
-    uint64_t asked = 0;
-    for (guint i = 0; i < count + scenario->expectations->len; i++) {
-        const char *name =
-            i < count ? names[i] : g_array_index(scenario->expectations, struct expectation, i - count).name;
+    uint64_t asked = expected_guarantees(scenario);
+    for (char **name = names; *name != NULL; name++) {
         enum guarantee_id id;
-        asked |= name != NULL && guarantee_find(name, &id) ? UINT64_C(1) << id : 0;
+        asked |= guarantee_find(*name, &id) ? UINT64_C(1) << id : 0;
     }
     return asked;
 }
@@ -367,10 +362,8 @@ static void print_verdicts(GString *out, GString *details, const struct found *f
     uint64_t barely = explorer->monitors.servers != 0 ? monitor_covered_if_broken() : 0;
     unasked |= barely & ~explorer->watched;
     uint64_t rest = guarantees_about(explorer) & ~with_verdict(found) & ~only_left_out(found);
-    print_names(out, "NOT CHECKED, " ONLY_A_RUN, only_left_out(found), "");
-    print_names(out, "NOT CHECKED, " ONLY_ERRORS, rest & barely & ~unasked, "");
-    print_names(details, "NOT WATCHED, " ONLY_A_RUN, only_left_out(found), "");
-    print_names(details, "NOT WATCHED, " ONLY_ERRORS, rest & barely & ~unasked, "");
+    print_names(out, "NOT WATCHED, because only a run checks the part that applies here", only_left_out(found), "");
+    print_names(out, "NOT WATCHED, except for protocol errors of learners", rest & barely & ~unasked, "");
     rest &= ~barely | unasked;
     uint64_t optional = rest & unasked, others = rest & ~unasked;
     bool are_many = __builtin_popcountll(optional) > NAMES_MOST;
@@ -629,7 +622,7 @@ static void print_details(GString *out, const struct found *found, bool is_verbo
     }
     print_cost(lines, found);
     print_coverage(lines, found->counts.coverage);
-    rounds_print(lines, found->rounds, found->explorer->monitors.plugins == 0 && !is_verbose);
+    rounds_print(lines, found->rounds, !is_verbose && found->explorer->monitors.plugins == 0);
     screen_add_untold(out, lines->str);
     g_string_append_printf(out, "\n%s", table);
     if (found->told != NULL) {

@@ -74,18 +74,14 @@ void rounds_print(GString *out, const struct rounds *rounds, bool is_brief)
     if (rounds == NULL || (is_built_in && rounds->all->len == 1)) {
         return;
     }
-    if (is_built_in && is_brief) {
+    if (is_brief) {
         print_summary(out, rounds);
         return;
     }
-    guint first = 0; /* if it is brief, the last one that is complete */
-    for (guint i = 0; is_brief && i < rounds->all->len; i++) {
-        first = round_at(rounds, i)->end == SEARCH_COMPLETE ? i : first;
-    }
-    for (guint i = first; i < rounds->all->len; i++) {
+    for (guint i = 0; i < rounds->all->len; i++) {
         const struct round *round = round_at(rounds, i);
         g_autofree char *budgets = budgets_text(rounds, &round->plan);
-        g_string_append_printf(out, "  %-8s %s: ", i == first ? "rounds" : "", budgets);
+        g_string_append_printf(out, "  %-8s %s: ", i == 0 ? "rounds" : "", budgets);
         if (round->walks > 0) {
             g_string_append_printf(out, "%s", COUNTED(round->walks, "random walk"));
         } else {

@@ -157,10 +157,9 @@ static void add_suspects(const struct guard *guard, enum guard_style style, GStr
     const char *const headings[JARS_NO_NEWS] = {"Broke",
                                                 "Changed",
                                                 "Logged only by the new jar",
-                                                style == STYLE_DETAILS ? "Mended" : "Fixed",
+                                                "Fixed",
                                                 "Less frequent, but the bug remains",
-                                                style == STYLE_DETAILS ? "Less frequent, but not shown to be mended"
-                                                                       : "Less frequent, but not shown to be fixed",
+                                                "Less frequent, but not shown to be fixed",
                                                 "Not decided by fresh seeds"};
     const struct suspect *blamed = suspects_find(guard->jars, JARS_BROKE);
     g_autoptr(GString) lines = g_string_new(NULL);

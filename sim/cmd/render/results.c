@@ -239,23 +239,18 @@ static void add_explanation(GString *out, const struct record *record, const str
 }
 
 /* What a disk has lost explains the other violations, so it comes first. */
-static void add_explanations(GString *out, const struct record *record, enum verdict verdict)
+void report_violations(GString *out, const struct record *record)
 {
     const struct verdict_row *cause = verdict_named(record, guarantee_info(GUARANTEE_DURABLE_SERVER_STATE)->name);
-    if (cause != NULL && cause->verdict == verdict) {
+    if (cause != NULL && cause->verdict == VERDICT_VIOLATED) {
         add_explanation(out, record, cause);
     }
     const struct verdict_row *row;
     for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
-        if (row->verdict == verdict && row != cause) {
+        if (row->verdict == VERDICT_VIOLATED && row != cause) {
             add_explanation(out, record, row);
         }
     }
-}
-
-void report_violations(GString *out, const struct record *record)
-{
-    add_explanations(out, record, VERDICT_VIOLATED);
 }
 
 /* What a guarantee holds in spite of. */
@@ -609,7 +604,6 @@ static void add_tables(GString *out, const struct record *record, bool is_verbos
         rule_results_table(out, record);
     }
     if (is_verbose) {
-        add_explanations(out, record, VERDICT_UNKNOWN);
         add_skipped(out, record);
     }
     g_string_append_c(out, '\n');
@@ -656,11 +650,11 @@ void report_junit(GString *out, const struct report_of_run *report)
     g_autoptr(GString) story = g_string_new(report->repeat);
     g_autoptr(GString) warnings = g_string_new(NULL);
     g_string_append_c(story, '\n');
-    add_explanations(story, record, VERDICT_VIOLATED);
+    report_violations(story, record);
     add_reasons(story, record);
     add_policies(story, record);
     if (report->diagnosis != NULL) {
-        diagnosis_add_causes(story, report->diagnosis, false);
+        diagnosis_add_causes(story, report->diagnosis);
     }
     add_remedy(story, report);
     add_warnings(warnings, record);

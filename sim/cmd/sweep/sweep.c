@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "checker/campaign/sweep/sweep.h"
+#include "checker/expect/expect.h"
 #include "checker/expect/regression.h"
 #include "checker/runs/saved.h"
 #include "checker/runs/scenario_files.h"
@@ -37,6 +38,7 @@ struct sweep_output {
     gboolean is_verbose;
     bool has_noted, is_brief;
     bool has_real_code;
+    uint64_t asked;  /* for the summary */
     int early_lines; /* of the first failure, which the screen begins with */
     FILE *log;       /* where failures are told as they come */
     GString *cases;  /* for JUnit */
@@ -114,7 +116,9 @@ static void add_text(const struct sweep *sweep, const struct sweep_output *outpu
         g_autofree char *name = scenario_to_type(first->scenario), *next = failure_repeat(first);
         g_string_printf(out, "%s seed %" G_GUINT64_FORMAT ": %s in this way\n", name, first->seed,
                         COUNTED_AS(first->count, "run fails", "runs fail"));
-        answers_expectations(out, NULL, run->record, false);
+        if (!sweep->job.wants_mended) { /* then its expectations are not meant */
+            answers_expectations(out, NULL, run->record, false);
+        }
         const char *remark = run->diagnosis->bugs == NULL ? first->cause : NULL;
         failure_screen_add(out, (struct screen){run->record, NULL, run->diagnosis, next, lines, .remark = remark});
         if (!output->is_brief) {
@@ -130,7 +134,8 @@ static void print_summary(const struct sweep *sweep, const struct sweep_output *
 {
     g_autoptr(GString) out = g_string_new(NULL);
     if (sweep->job.options->format != FORMAT_TEXT) {
-        g_autofree char *section = diagnosis_section(first->diagnosis, first->order.path);
+        g_autofree char *section =
+            diagnosis_section(first->diagnosis, first->diagnosis == NULL ? "" : scenario_shown(first->order.path));
         print_text(g_string_assign(out, section), FORMAT_TEXT, output->log);
         g_string_truncate(out, 0);
     }
@@ -231,6 +236,7 @@ static int run_sweep(struct sweep *sweep, struct sweep_output *output)
     write_for_ci(&sweep->summary, output);
     double elapsed = campaign_seconds(&sweep->campaign);
     struct follow_up first = diagnose_first(sweep, output);
+    sweep->summary.asked = output->asked;
     print_summary(sweep, output, &first);
     follow_up_clear(&first);
     print_end(sweep, elapsed);
@@ -286,7 +292,7 @@ static void tell_release(const struct scenario *scenario, const struct run_optio
 }
 
 /* A scenario with a mistake is refused before anything runs. */
-static bool check_scenarios(const struct sweep *sweep, const struct run_options *options, bool *has_real_code,
+static bool check_scenarios(const struct sweep *sweep, const struct run_options *options, struct sweep_output *output,
                             GError **error)
 {
     g_autoptr(GString) release = g_string_new(NULL);
@@ -303,7 +309,8 @@ static bool check_scenarios(const struct sweep *sweep, const struct run_options 
             saved_tell(scenario->name, simulation_of_scenario(scenario));
             warn_of_seeds(&sweep->campaign.seeds, scenario, sweep->job.scenarios[i]);
             tell_release(scenario, options, release);
-            *has_real_code |= attempt_is_external(scenario, options);
+            output->asked |= expected_guarantees(scenario);
+            output->has_real_code |= attempt_is_external(scenario, options);
             g_autofree char *overruled = apache_servers_overruled(scenario, &options->settings);
             if (overruled != NULL) {
                 g_printerr("zksim: %s: %s\n", scenario_shown(sweep->job.scenarios[i]), overruled);
@@ -332,7 +339,7 @@ static bool check_texts(struct sweep *sweep, struct sweep_output *output, struct
         !output_check(output->junit_path, OUTPUT_JUNIT, error) ||
         !seeds_parse_campaign(texts->seeds, texts->time, texts->shard, &sweep->campaign, error) ||
         !jobs_parse(texts->jobs, POOL_JOBS_MAX, &sweep->campaign.jobs, error) ||
-        !check_scenarios(sweep, options, &output->has_real_code, error) || !output_folder_make(output->folder, error) ||
+        !check_scenarios(sweep, options, output, error) || !output_folder_make(output->folder, error) ||
         (output->folder != NULL && !failures_check(output->folder, &sweep->job, error))) {
         return false;
     }

@@ -97,18 +97,15 @@ static bool tell_failure(const struct try_trial *trial, const struct try_note *f
         if (diagnosis_violation(found.record, found.diagnosis) == NULL) {
             story_add(g_string_append_c(story, '\n'), found.record, found.repeat, found.diagnosis);
         }
-        lines += 3; /* the announcement, the size and the page */
+        lines += 4; /* the announcement, the size, the page and the verdict */
         screen_add(story, &(struct screen){found.record, NULL, found.diagnosis, found.repeat, lines,
                                            .purpose = "to see it again"});
         ok = follow_up_write(&found, trial->page, error);
-        g_string_append_printf(story, ok ? "Its HTML report is %s\n" : "%s is missing\n", trial->page);
+        g_string_append_printf(story, ok ? "Its page is %s\n" : "%s is missing\n", trial->page);
         if (!command_is_brief(is_verbose)) {
             report_violations(story, found.record);
             if (found.repeat != NULL) {
                 g_string_append_printf(story, "\nTo reproduce it:\n  %s\n", found.repeat);
-            }
-            if (ok) {
-                g_string_append_printf(story, "Its page is %s\n", trial->page);
             }
         }
         command_print_as(FORMAT_TEXT, story->str);
@@ -159,7 +156,6 @@ static void add_details(const struct try_trial *trial, bool is_verbose, GString 
             try_has_faults(trial->plan.order) ? " or with fault points, under chaos" : ", with more seeds");
         sweep_summary_counts(&trial->sweep.summary, out);
     }
-    try_report_findings(&trial->notes, trial->options, false, out);
 }
 
 /* Returns how many lines it takes on the screen.  Its details do not wait for the story, as whoever interrupts the
@@ -179,7 +175,7 @@ static int print_summary(const struct try_trial *trial, bool is_verbose)
     point_search_print_unfinished(&trial->search, out);
     try_report_lacks(&trial->notes, out);
     try_report_polling(&trial->notes, out);
-    try_report_findings(&trial->notes, trial->options, interrupt_came() == 0, out);
+    try_report_findings(&trial->notes, trial->options, out);
     int lines = terminal_lines(out->str);
     if (!command_is_brief(is_verbose)) {
         add_details(trial, is_verbose, details);
@@ -219,6 +215,11 @@ static int run_and_tell(struct try_trial *trial, enum effort effort, bool is_ver
     if (error != NULL || (worst != NULL && worst->has_run && interrupt_came() == 0 &&
                           !tell_failure(trial, worst, effort, is_verbose, lines, &error))) {
         command_lose_output(&trial->outcome, error);
+    }
+    if (worst != NULL && (trial->stage == TRY_CHAOS || trial->stage == TRY_CALM)) {
+        g_autoptr(GString) verdict = g_string_new(NULL);
+        add_headline(trial, "as expected", verdict);
+        command_print_as(FORMAT_TEXT, verdict->str);
     }
     return command_finish(&trial->outcome);
 }

@@ -71,13 +71,10 @@ void try_report_hint(const struct try_plan *plan, const struct try_notes *notes,
     }
 }
 
-void try_report_findings(const struct try_notes *notes, const struct run_options *options, bool has_story, GString *out)
+void try_report_findings(const struct try_notes *notes, const struct run_options *options, GString *out)
 {
     g_autoptr(GPtrArray) ranked = try_ranked_findings(notes);
-    const struct try_note *only = ranked->len == 1 ? ranked->pdata[0] : NULL;
-    has_story = has_story && only != NULL && only->has_run && *only->name != '\0';
-    g_string_append(out, has_story          ? ""
-                         : ranked->len > 1  ? "\nThe findings, the worst first:\n"
+    g_string_append(out, ranked->len > 1    ? "\nThe findings, the worst first:\n"
                          : ranked->len == 1 ? "\nThe finding:\n"
                                             : "");
     for (guint i = 0, alike = 0, shown = 0; i < ranked->len; i++) {
@@ -87,10 +84,7 @@ void try_report_findings(const struct try_notes *notes, const struct run_options
         bool is_last_alike =
             i + 1 == ranked->len || inferred_of_rule(((const struct try_note *)ranked->pdata[i + 1])->name) != check;
         g_autofree char *repeat = repeat_of_run(finding->scenario, finding->seed, options);
-        if (has_story) {
-            g_string_append_printf(out, "It fails in %s of %" PRIu64 ", such as: %s\n", COUNTED(finding->runs, "run"),
-                                   notes->runs, repeat);
-        } else if (alike++ < ALIKE_MAX || check < 0) {
+        if (alike++ < ALIKE_MAX || check < 0) {
             g_string_append_printf(out, "%2u. %s%s%s\n    in %s, such as: %s\n", ++shown, name,
                                    *name == '\0' ? "" : ": ", finding->message, COUNTED(finding->runs, "run"), repeat);
         }

@@ -9,9 +9,7 @@ void try_report_hint(const struct try_plan *plan, const struct try_notes *notes,
 
 void try_report_polling(const struct try_notes *notes, GString *out);
 
-/* If a story follows, a single finding takes one line. */
-void try_report_findings(const struct try_notes *notes, const struct run_options *options, bool has_story,
-                         GString *out);
+void try_report_findings(const struct try_notes *notes, const struct run_options *options, GString *out);
 
 /* What was checked of the program and what was not, without the notes that `told` has already.  `notes` include the
  * runs without faults. */
