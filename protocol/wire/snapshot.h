@@ -23,7 +23,6 @@
 #include "protocol/wire/jute.h"
 
 #define SNAPSHOT_ACL_OPEN INT64_C(-1)
-#define SNAPSHOT_HEADER_LENGTH 16
 #define STAT_PERSISTED_LENGTH 60
 
 enum snapshot_form {

@@ -19,7 +19,6 @@ struct sites *sites_new(struct shared *shared, struct world *world, const struct
     struct sites *sites = calloc(1, sizeof *sites);
     ensure(sites != NULL);
     *sites = (struct sites){
-        .shared = shared,
         .world = world,
         .plan = plan,
         .wanted = wanted,

@@ -57,7 +57,6 @@ struct running {
 };
 
 struct sites {
-    struct shared *shared;
     struct world *world;
     const struct explore_plan *plan;
     struct intern *sites, *inputs, *messages, *deeds, *happenings, *steps; /* `deeds` also holds the lists of choices */

@@ -33,12 +33,6 @@ struct header {
     uint64_t digest; /* of everything above */
 };
 
-struct writing {
-    int file;
-    char *error;
-    size_t octets;
-};
-
 static bool fail(char *error, size_t octets, const char *format, ...) __attribute__((format(printf, 3, 4)));
 
 static bool fail(char *error, size_t octets, const char *format, ...)

@@ -21,7 +21,6 @@ static bool fits(const struct foreign_history *history)
 
 const struct model model_bank = {
     .name = "bank",
-    .statement = "accounts and transfers",
     .declined = "zksim does not judge transfers between accounts",
     .functions = functions,
     .fits = fits,

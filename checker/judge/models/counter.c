@@ -36,7 +36,6 @@ static bool accepts(const struct values *values, unsigned function, const struct
 
 const struct model model_counter = {
     .name = "counter",
-    .statement = "a sum: add, read",
     .functions = functions,
     .may_have_keys = true,
     .initial = initial,

@@ -190,20 +190,11 @@ static bool leads_to(const struct values *values, value_t state, const struct fo
     return number_at(values, state, 0) + makes_one <= number_at(values, operation->output, 0);
 }
 
-/* Only the store, without its past. */
-static void print_state(const struct values *values, value_t state, GString *text)
-{
-    g_string_append(text, "revision ");
-    value_show(values, at(values, state, 0), text);
-}
-
 const struct model model_etcd = {
     .name = "etcd",
-    .statement = "etcd's store: range, transaction",
     .functions = functions,
     .initial = initial,
     .step = step,
     .leads_to = leads_to,
     .all_tell = true,
-    .print_state = print_state,
 };

@@ -120,7 +120,6 @@ static bool fits(const struct foreign_history *history)
 
 const struct model model_kv = {
     KV,
-    .statement = "a value for each key: get, put, append",
     .functions = (const struct model_function[]){{GET}, {PUT}, {APPEND}, {0}},
     .joins_texts = true,
     .step = step,

@@ -25,8 +25,7 @@ struct model_function {
 };
 
 struct model {
-    const char *name; /* as --model takes it */
-    const char *statement;
+    const char *name;     /* as --model takes it */
     const char *declined; /* why there is no verdict, for a model that is known by name only; NULL otherwise */
     const struct model_function *functions; /* ends with a name that is NULL */
     bool has_keys;                          /* there is an object for each key, and all are judged one by one */
@@ -64,8 +63,6 @@ struct model {
     bool (*accepts)(const struct values *values, unsigned function, const struct foreign_operation *operation);
     /* What an operation was told, as step() says it; NULL: nothing else says the same.  JSON has neither words nor sets. */
     value_t (*as_told)(struct values *values, unsigned function, value_t output);
-    /* Appends a state as people write it; NULL: as EDN. */
-    void (*print_state)(const struct values *values, value_t state, GString *text);
 };
 
 /* A model and which of its functions the functions of a history are. */

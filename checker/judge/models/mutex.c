@@ -26,7 +26,6 @@ static value_t step(struct values *values, value_t state, unsigned function, con
 
 const struct model model_mutex = {
     .name = "mutex",
-    .statement = "a lock: acquire, release",
     .functions = functions,
     .may_have_keys = true,
     .initial = initial,

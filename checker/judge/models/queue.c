@@ -61,7 +61,6 @@ static value_t step(struct values *values, value_t state, unsigned function, con
 
 const struct model model_queue = {
     .name = "queue",
-    .statement = "first in, first out: enqueue, dequeue, drain",
     .functions = functions,
     .may_have_keys = true,
     .is_fifo = true,

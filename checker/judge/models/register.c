@@ -42,7 +42,6 @@ static bool accepts(const struct values *values, unsigned function, const struct
 
 const struct model model_register = {
     .name = "register",
-    .statement = "one value: read, write, cas",
     .functions = functions,
     .is_register = true,
     .initial = initial,
@@ -52,7 +51,6 @@ const struct model model_register = {
 
 const struct model model_registers = {
     .name = "registers",
-    .statement = "a register for each key",
     .functions = functions,
     .has_keys = true,
     .is_register = true,

@@ -80,7 +80,6 @@ static value_t step(struct values *values, value_t state, unsigned function, con
 
 const struct model model_set = {
     .name = "set",
-    .statement = "a set that grows: add, read",
     .functions = functions,
     .may_have_keys = true,
     .fits = fits,

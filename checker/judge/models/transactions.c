@@ -162,7 +162,6 @@ static bool accepts_registers(const struct values *values, unsigned function, co
 
 const struct model model_list_append = {
     .name = "list-append",
-    .statement = "transactions over lists: append, r",
     .functions = functions,
     .fits = fits_lists,
     .initial = initial,
@@ -173,7 +172,6 @@ const struct model model_list_append = {
 
 const struct model model_txn_register = {
     .name = "txn-register",
-    .statement = "transactions over registers: r, w",
     .functions = functions,
     .initial = initial,
     .begin_with = begin_with,

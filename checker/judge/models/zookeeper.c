@@ -226,7 +226,6 @@ static bool accepts(const struct values *values, unsigned function, const struct
 
 const struct model model_zookeeper = {
     .name = "zookeeper",
-    .statement = "ZooKeeper's tree",
     .functions = tree_functions,
     .initial = tree_new,
     .step = step,

@@ -24,8 +24,7 @@ struct moment {
 };
 
 struct told {
-    uint64_t seq; /* when a client was told of a write */
-    int32_t operation;
+    uint64_t seq;   /* when a client was told of a write */
     int32_t newest; /* of all writes told until then the one with the greatest zxid */
 };
 
@@ -145,7 +144,7 @@ static void find_told(struct staleness *staleness)
     for (guint i = 0; i < history->record->operations->len; i++) {
         const struct operation_row *row = operation_at(history, i);
         if (history_is_acknowledged(history, row)) {
-            struct told told = {row->returned_seq, (int32_t)i, (int32_t)i};
+            struct told told = {row->returned_seq, (int32_t)i};
             g_array_append_val(staleness->told, told);
         }
     }
