@@ -53,8 +53,7 @@ static const struct observation_row *cited(const struct finding *finding, guint 
 static void set_side(struct question *question, size_t side, const struct finding *finding, guint evidence,
                      int64_t digest)
 {
-    const struct node_row *node =
-        &g_array_index(finding->record->nodes, struct node_row, cited(finding, evidence)->node);
+    const struct node_row *node = record_node_at(finding->record, cited(finding, evidence)->node);
     struct bytes name = record_octets(finding->record, node->name);
     question->search.servers[side] = node->server + node->id_offset;
     question->search.digests[side] = digest;

@@ -21,11 +21,6 @@ static guint other_than(guint run)
     return run == FAILING ? CORRECT : FAILING;
 }
 
-static const struct message_row *message_of(const struct record *record, const struct act *act)
-{
-    return &g_array_index(record->messages, struct message_row, act->row);
-}
-
 static bool is_input(const struct record *record, const struct act *act)
 {
     if (act->kind == ACT_DISK) {
@@ -55,7 +50,7 @@ static uint64_t timeless_hash(const struct record *record, const struct act *act
     if (act->kind != ACT_SEND && act->kind != ACT_ARRIVAL) {
         return act->by_fields;
     }
-    const struct message_row *message = message_of(record, act);
+    const struct message_row *message = record_message_at(record, act->row);
     const struct language *language = channel_language((enum channel)message->channel);
     if (language->describe == NULL) {
         return act->by_fields;
@@ -76,7 +71,7 @@ static uint64_t timeless_hash(const struct record *record, const struct act *act
 static bool follows_timing(const struct record *record, const struct act *act)
 {
     if (act->kind == ACT_SEND || act->kind == ACT_ARRIVAL) {
-        const struct message_row *message = message_of(record, act);
+        const struct message_row *message = record_message_at(record, act->row);
         const struct language *language = channel_language((enum channel)message->channel);
         bool from_server = g_array_index(record->nodes, struct node_row, act->node).is_server;
         return message->channel == CHANNEL_ELECTION ||

@@ -299,8 +299,7 @@ static bool choose_operation(struct picker *picker, struct diagram_choice *choic
         return false;
     }
     if (choice->operation > 0) {
-        const struct operation_row *operation =
-            &g_array_index(record->operations, struct operation_row, (guint)choice->operation - 1);
+        const struct operation_row *operation = record_operation_at(record, (guint)choice->operation - 1);
         picker->client = operation->client;
         picker->xid = operation->xid;
         picker->zxid = operation->zxid > 0 ? operation->zxid : 0;

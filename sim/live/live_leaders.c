@@ -34,8 +34,7 @@ static void listen(struct live_leaders *leaders, const struct world *world)
 {
     const struct record *record = world->record;
     for (; record != NULL && leaders->looked_at < record->observations->len; leaders->looked_at++) {
-        const struct observation_row *row =
-            &g_array_index(record->observations, struct observation_row, leaders->looked_at);
+        const struct observation_row *row = record_observation_at(record, leaders->looked_at);
         enum step_down_reason reason = (enum step_down_reason)row->observation.value[1];
         if (row->observation.type == OBSERVE_STEPPED_DOWN &&
             (leaders->coming.reason == STEP_DOWN_NONE || reason == STEP_DOWN_PROTOCOL)) {

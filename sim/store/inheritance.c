@@ -164,8 +164,7 @@ static void compare_with_leader(const struct inheritance *inheritance, uint32_t 
 bool inheritance_record(struct inheritance *inheritance, struct record *record)
 {
     while (inheritance->looked_at < record->observations->len) {
-        const struct observation_row *row =
-            &g_array_index(record->observations, struct observation_row, inheritance->looked_at++);
+        const struct observation_row *row = record_observation_at(record, inheritance->looked_at++);
         if (row->observation.type != OBSERVE_ESTABLISHED && row->observation.type != OBSERVE_SERVES_ALONE) {
             continue;
         }

@@ -62,8 +62,7 @@ static bool ends_role(const struct observation_row *began, const struct observat
 int64_t role_end_ns(const struct record *record, const struct activity *taking)
 {
     const struct fault_row *death = process_next_end(record, taking->node, taking->row->seq, UINT64_MAX);
-    const struct observation_row *end =
-        &g_array_index(record->observations, struct observation_row, record->observations->len);
+    const struct observation_row *end = record_observation_at(record, record->observations->len);
     for (const struct observation_row *row = taking->row; row < end && (death == NULL || row->seq < death->seq);
          row++) {
         if (row->node == taking->node && (ends_role(taking->row, row) || fact_is(row, FACT_EXITS))) {

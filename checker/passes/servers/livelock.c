@@ -13,8 +13,7 @@ static void count_sayings(const struct history *history, uint64_t counts[OBSERVA
 {
     const struct run_info *run = &history->record->run;
     for (guint i = history->record->observations->len; i > 0; i--) {
-        const struct observation_row *row =
-            &g_array_index(history->record->observations, struct observation_row, i - 1);
+        const struct observation_row *row = record_observation_at(history->record, i - 1);
         if (row->time_ns < run->livelock_from_ns) {
             break;
         }
