@@ -191,7 +191,7 @@ def test_breadth_and_depth_find_the_same_states():
 
 def test_nothing_to_check():
     arguments = ["explore", path_of("holds-watch-before-state"), "--without-flaws", "--defaults=off"]
-    found, lines = result(*arguments), command(*arguments).stdout.splitlines()
+    found, lines = result(*arguments), command(*arguments).stdout.partition("adds the table")[2].splitlines()
     for name, is_idle in [("mutual-exclusion", True), ("no-herd", True), ("atomic-multi", True), ("watch-before-state", False)]:
         check(row_of(found, name)["verdict"] == "holds" and (row_of(found, name)["checked"] == 0) == is_idle, row_of(found, name))
         line = next(line for line in lines if f" {name} " in line + " ")
