@@ -201,7 +201,7 @@ uint64_t frontier_extend(struct frontier *frontier, const struct point_path *pat
         for (size_t k = 0; k < POINT_FAULT_COUNT; k++) {
             uint64_t bit = FAULT_BIT(point_faults[k]) & kinds;
             const struct point_path next = {path, at, point_faults[k], path->depth + 1,
-                                            .is_typical = is_middle && (bit & FAILING) != 0};
+                                            .is_typical = is_middle && (bit & faults_that_are(FAILING)) != 0};
             added += bit != 0 && add(frontier, &next, k);
         }
     }
