@@ -16,8 +16,8 @@ bool statement_is_drawn(const struct scenario_line *line)
 {
     bool is = statement_has_choice(line);
     for (uint32_t i = 1; i < line->count; i++) {
-        const char *dots = strstr(line->words[i].text, "..");
-        is |= dots != NULL && dots > line->words[i].text && g_ascii_isalnum(dots[-1]) && g_ascii_isdigit(dots[2]);
+        const char *word = line->words[i].text, *dots = strstr(word, "..");
+        is |= dots != NULL && dots > word && g_ascii_isalnum(dots[-1]) && g_ascii_isdigit(dots[2]);
     }
     return is;
 }

@@ -114,6 +114,9 @@ static void any_text_comes_back(void)
         g_autofree char *absent = comments_query(scenario->str, "b.sql");
         CHECK_TEXT(found, sql->str);
         CHECK(absent == NULL);
+        g_autofree char *submitted = comments_of_file(scenario->str, NULL); /* as a student's file is read */
+        g_autofree char *smuggled = comments_query(submitted, "a.sql");
+        CHECK(smuggled == NULL);
     }
 }
 
