@@ -19,5 +19,8 @@ uint32_t simulation_of_scenario(const struct scenario *scenario)
     const char *release = comments_next(scenario_text(scenario), COMMENT_SHRUNK, &shrunk)
                               ? g_strrstr_len(shrunk.data, shrunk.length, before)
                               : NULL;
-    return release == NULL ? 0 : simulation_of_release(release + strlen(before));
+    /* Later releases write the line `simulation`, and earlier ones have a commit for a version. */
+    bool tells = release != NULL &&
+                 (g_str_has_prefix(release + strlen(before), "1.0.0") || strcspn(release + strlen(before), ".") > 2);
+    return tells ? simulation_of_release(release + strlen(before)) : 0;
 }

@@ -81,7 +81,11 @@ struct scenario_line line_choose(const struct scenario_line *line, uint64_t pick
         g_auto(GStrv) alternatives = g_strsplit(line->words[i + 1].text, "|", -1);
         uint32_t count = count_alternatives(line->words[i + 1].text);
         size_t kept = strlen(line->words[i].text) - strlen("choose"); /* NAME= stays */
-        g_autofree char *text = g_strdup_printf("%.*s%s", (int)kept, line->words[i].text, alternatives[pick % count]);
+        const char *one = alternatives[pick % count], *last = alternatives[count - 1];
+        /* In `client choose 1|2: get /a`, the colon is the line's.  So is a comma. */
+        const char *mark = last + strlen(last) - (g_str_has_suffix(last, ":") || g_str_has_suffix(last, ","));
+        g_autofree char *text =
+            g_strdup_printf("%.*s%s%s", (int)kept, line->words[i].text, one, g_str_has_suffix(one, mark) ? "" : mark);
         uint32_t column = kept > 0 ? line->words[i].column : line->words[i + 1].column;
         chosen.words[chosen.count++] = (struct word){g_string_chunk_insert(line->storage, text), column, true};
         pick /= count;

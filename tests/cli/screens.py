@@ -72,7 +72,8 @@ def test_whole_screens():
 def test_nothing_to_check_is_not_unknown():
     (HERE / "idle.scn").write_text("run for 1s\nexpect mutual-exclusion\n")
     in_order(screen("run idle.scn", 0, 15), "mutual-exclusion not exercised")
-    in_order(output([ZKSIM, "run", "idle.scn"], 0), "mutual-exclusion unknown")
+    text = output([ZKSIM, "run", "idle.scn"], 0)
+    check(text.count("expectation") == 1 and "not exercised" in text, text)
 
 
 def test_a_missed_bound_is_no_violated_guarantee():

@@ -133,6 +133,18 @@ def test_choice_of_one_word_changes_nothing():
             check(got[0] == 2 or attempt("check", "a.db").returncode == got[0], f"the history of: {chosen}")
 
 
+def test_mark_after_a_choice_belongs_to_the_line():
+    write(f"clients 1; {END}", "script client 1: create /a x, get /a")
+    plain = answer("run", "a.scn")
+    write(f"clients 1; {END}", "script client choose 1|1: create /a choose x|x, get /a")
+    check(plain[0] == 0 and answer("run", "a.scn") == plain, plain)
+
+
+def test_head_of_a_later_release_names_no_simulation():
+    write("# Shrunk from `zksim run b.scn` of zksim 1.4.0 (880647f6) (1 fault, 1 s).", BUSY)
+    check("older" not in call(0, "run", "a.scn"), "it is taken for a file of an older zksim")
+
+
 def test_each_seed_is_judged_by_its_own_choice():
     write(STALE, "expect choose fresh-reads|monotonic-reads")
     statuses = set()

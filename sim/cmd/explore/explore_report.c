@@ -31,6 +31,7 @@
 
 #define NAMES_MOST 5   /* of unwatched guarantees, on the screen */
 #define HOLDING_MOST 3 /* of those that hold */
+#define SEE_WARNINGS "not checked: what the warnings name"
 #define RECOVERY (UINT64_C(1) << GUARANTEE_AVAILABLE_AFTER_HEAL)
 
 struct found {
@@ -141,7 +142,7 @@ static struct verdict_row verdict_of(const struct found *found, enum guarantee_i
     } else if (left_out != NULL) {
         g_string_append_printf(text, "not checked: %s", left_out);
     } else if (found->has_omissions) {
-        g_string_append(text, "not checked: what the warnings name");
+        g_string_append(text, SEE_WARNINGS);
     }
     return row;
 }
@@ -275,6 +276,7 @@ static uint64_t asked_for(const struct scenario *scenario, const char *option)
 /* Each has a bit per enum guarantee_id. */
 struct groups {
     uint64_t holding, partial, idle;
+    uint64_t warned;    /* is partial only because of the warnings */
     uint64_t cut;       /* is unknown because the search ended early */
     uint64_t elsewhere; /* is violated, but not on the path that the screen shows */
     uint64_t apart;     /* has an explanation of its own, and so a row on the screen */
@@ -290,6 +292,7 @@ static struct groups groups_of(const struct found *found)
         uint64_t bit = UINT64_C(1) << __builtin_ctzll(rest);
         if (row->verdict == VERDICT_HOLDS) {
             *(row->checked == 0 ? &groups.idle : *explanation == '\0' ? &groups.holding : &groups.partial) |= bit;
+            groups.warned |= strcmp(explanation, SEE_WARNINGS) == 0 ? bit : 0;
         } else if (row->verdict == VERDICT_UNKNOWN && strcmp(explanation, reason_unknown(found)) == 0) {
             groups.cut |= bit;
         } else if (row->verdict != VERDICT_VIOLATED || found->told == NULL) {
@@ -354,7 +357,8 @@ static void print_verdicts(GString *out, GString *details, const struct found *f
     }
     print_names(out, "asked for, but unknown", groups.cut & asked, "");
     explore_rules_print(out, found->record);
-    print_rows(details, found, ~groups.apart & ~groups.idle, groups.cut);
+    print_rows(details, found, ~groups.apart & ~groups.idle, groups.cut | groups.warned);
+    g_string_append(details, groups.warned != 0 ? "  in all rows, " SEE_WARNINGS "\n" : "");
     print_names(details, "nothing to check", groups.idle, "");
 
     uint64_t unasked = ~explorer->watched & watchable(explorer);

@@ -6,7 +6,7 @@
 #include "sim/scenario/scenario.h"
 
 /* Nothing if the scenario has no such line, or only the one whose miss the story tells.  NULL stands for the recorded
- * scenario.  Scripts get that line too, and `unknown` also for a guarantee that had nothing to check. */
+ * scenario.  Scripts get that line too. */
 void answers_expectations(GString *out, const struct scenario *scenario, const struct record *record,
                           bool is_for_scripts);
 
