@@ -101,7 +101,7 @@ void policies_read(struct bytes object, GPtrArray *policies)
 }
 
 /* A later release may have written a name that this one does not know. */
-static char *describe(const struct answered_policy *policy)
+static char *describe(const struct answered_policy *policy, const char *scenario)
 {
     if (policy->is_accepted) {
         return g_strdup_printf("accepted policy %s: %s\n", policy->name, policy->seen);
@@ -113,14 +113,14 @@ static char *describe(const struct answered_policy *policy)
                            "  seen:   %s\n"
                            "  If that is intended, add this line to " POLICY_FILE " and build again:\n"
                            "    %s  YOUR REASON\n",
-                           policy->name, policy->scenario, policy->seed, label, policy->expected, policy->seen,
-                           policy->name);
+                           policy->name, scenario, policy->seed, label, policy->expected, policy->seen, policy->name);
 }
 
-void policies_text(GString *out, const GPtrArray *policies)
+void policies_text(GString *out, const GPtrArray *policies, const char *(*name_of)(const char *path))
 {
     for (guint i = 0; i < policies->len; i++) {
-        g_autofree char *text = describe(policies->pdata[i]);
+        const struct answered_policy *policy = policies->pdata[i];
+        g_autofree char *text = describe(policy, name_of(policy->scenario));
         g_autofree char *shown = printable_text(text, strlen(text));
         g_string_append(out, shown);
     }

@@ -39,7 +39,7 @@ void policies_move(GPtrArray *from, GPtrArray *policies);
 void policies_json(GString *out, const GPtrArray *policies);
 void policies_read(struct bytes object, GPtrArray *policies);
 
-void policies_text(GString *out, const GPtrArray *policies);
+void policies_text(GString *out, const GPtrArray *policies, const char *(*name_of)(const char *path));
 
 /* Fails for each one that is not accepted, unless ZKSIM_ACCEPT is "all". */
 void policies_judge(const GPtrArray *policies, struct check_outcome *outcome);

@@ -105,6 +105,12 @@ def test_regression_shows_no_met_expectation():
     check("FAILED" in shown and " met" not in shown, shown)
 
 
+def test_guard_begins_with_what_was_asked_for():
+    (FOLDER / "named.scn").write_text(LOSS + "expect total-order\n")
+    in_order(both("guard", "named.scn", "-j1", "--output=named"), "BROKE: ", "\nexpectation ", "\ntotal-order ",
+             " is violated:\n")
+
+
 def test_guard():
     in_order(both("guard", "loss.scn", "-j1", "--output=found"), "BROKE: ", " is violated:\n", "   seconds  ",
              "\nNext", "\nrepeat it: ", "\nguard FAILED")

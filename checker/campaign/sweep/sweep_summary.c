@@ -238,7 +238,7 @@ void sweep_summary_accepted(const struct sweep_summary *summary, const char *ind
 static void add_missing(const struct sweep_summary *summary, GString *out)
 {
     sweep_summary_accepted(summary, "", out);
-    policies_text(out, summary->policies);
+    policies_text(out, summary->policies, scenario_shown);
     sweep_rules_remarks(summary->rules, is_whole(summary), out);
     for (guint i = 0; i < summary->unfinished->len; i++) {
         const struct unfinished_run *run = &g_array_index(summary->unfinished, struct unfinished_run, i);

@@ -237,7 +237,7 @@ void guard_changes_text(const struct guard *guard, enum guard_style style, GStri
     }
     if (guard->policies->len > 0) {
         g_autoptr(GString) lines = g_string_new(NULL);
-        policies_text(lines, guard->policies);
+        policies_text(lines, guard->policies, scenario_shown);
         add_list("These policies differ. That breaks no guarantee, so the search went on.", lines, style, out);
     }
     add_lost_points(guard, style, out);

@@ -1,4 +1,5 @@
 /* Prints the one verdict of guard's shards. */
+#include "checker/runs/scenario_files.h"
 #include "plots/story/compare_report.h"
 #include "sim/cmd/guard/changes.h"
 #include "sim/cmd/guard/screen.h"
@@ -56,7 +57,7 @@ static void add_findings(const struct shard_sum *sum, GString *out)
         add_member(out, "    ", g_array_index(sum->lost_points, struct bytes, i), "command");
     }
     if (sum->policies->len > 0) {
-        policies_text(g_string_append(out, "\nThese policies differ:\n"), sum->policies);
+        policies_text(g_string_append(out, "\nThese policies differ:\n"), sum->policies, scenario_shown);
     }
     add_member(out, "\nThis is the comparison of one shard.\n", json_member(sum->compared, "shard"), "comparison");
     add_member(out, "\nNot compared: ", sum->compared, "not_compared");

@@ -4,12 +4,14 @@
 #include <string.h>
 
 #include "checker/campaign/guard/jars.h"
+#include "checker/expect/expect.h"
 #include "checker/finding.h"
 #include "plots/story/compare_report.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/failures/failure_screen.h"
 #include "sim/cmd/guard/changes.h"
 #include "sim/cmd/guard/screen.h"
+#include "sim/cmd/render/answers.h"
 #include "sim/host/interrupt.h"
 #include "sim/host/terminal.h"
 #include "sim/text/json.h"
@@ -306,6 +308,19 @@ static char *shorter_command(const char *command)
     return g_string_free(g_string_erase(line, 0, 1), FALSE);
 }
 
+/* The smallest form expects only its own violation.  So those of the user's scenario are held against its run. */
+static void add_expectations(const struct guard_failure *failure, GString *out)
+{
+    g_autoptr(owned_scenario) scenario = scenario_load(failure->target->path, failure->seed, run_vocabulary(), NULL);
+    if (scenario != NULL && failure->target->removes_flaws) {
+        scenario_remove_flaws(scenario);
+    }
+    if (scenario != NULL && expected_guarantees(scenario) != 0) { /* otherwise the first line says all */
+        answers_expectations(g_string_append(out, "In the smallest run that shows it:"), scenario, failure->record,
+                             true);
+    }
+}
+
 /* `rest` is what the screen has below the story. */
 static void add_story(const struct guard *guard, const char *rest, GString *out)
 {
@@ -328,6 +343,7 @@ static void add_story(const struct guard *guard, const char *rest, GString *out)
         failure_screen_add_path(remark, failure->record);
     }
     add_line(out, "BROKE: ", guard_subject(failure));
+    add_expectations(failure, out);
     g_autofree char *next = shorter_command(failure->file_command);
     int lines = terminal_lines(rest) + (failure->page != NULL);
     failure_screen_add(out, (struct screen){failure->record, violation, NULL, next, lines,

@@ -382,7 +382,7 @@ static void add_skipped(GString *out, const struct record *record)
 static void add_policies(GString *out, const struct record *record)
 {
     g_autoptr(GPtrArray) policies = policies_of_run(record);
-    policies_text(out, policies);
+    policies_text(out, policies, scenario_shown);
 }
 
 static void add_warnings(GString *out, const struct record *record)

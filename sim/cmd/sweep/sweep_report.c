@@ -125,7 +125,7 @@ static void add_policies(const struct sweep_summary *summary, struct junit_count
     policies_judge(summary->policies, &outcome);
     if (outcome.failed > 0) {
         g_autoptr(GString) text = g_string_new(NULL);
-        policies_text(text, summary->policies);
+        policies_text(text, summary->policies, scenario_shown);
         junit_count(counts, &outcome);
         junit_case(out, "zksim sweep", "policies", &outcome, text->str, NULL);
     }

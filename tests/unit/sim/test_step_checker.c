@@ -5,6 +5,7 @@
 #include "checker/history/patience.h"
 #include "checker/passes/check_all.h"
 #include "checker/policy.h"
+#include "checker/runs/scenario_files.h"
 #include "protocol/commit/commit_message.h"
 #include "protocol/node_internal.h"
 #include "protocol/outputs.h"
@@ -251,7 +252,7 @@ static void check_differs(const char *text, enum node_kind kind, const char *nam
     struct record *record = run_with(text, 1, kind, LIE_CLOCK);
     g_autoptr(GPtrArray) policies = policies_of_run(record);
     g_autoptr(GString) report = g_string_new(NULL);
-    policies_text(report, policies);
+    policies_text(report, policies, scenario_shown);
     CHECK(strstr(report->str, name) != NULL);
     CHECK(test_skips_for(name) || g_pattern_match_simple(pattern, report->str));
     check_all(record);
@@ -272,7 +273,7 @@ static void changed_elections_show_with_any_seed(void)
     struct record *record = run_with(ENSEMBLE, 2, NODE_SERVER, LIE_CLOCK);
     g_autoptr(GPtrArray) policies = policies_of_run(record);
     g_autoptr(GString) report = g_string_new(NULL);
-    policies_text(report, policies);
+    policies_text(report, policies, scenario_shown);
     CHECK(strstr(report->str, "election-finalize-wait") != NULL);
     record_free(record);
 }
