@@ -330,7 +330,7 @@ static int search_and_report(const struct points_order *order, struct exploratio
     }
     interrupt_heed();
     exploration_run(found);
-    found->summary.asked = expected_guarantees(order->scenario);
+    found->summary.asked = order->scenario == NULL ? 0 : expected_guarantees(order->scenario); /* a merge has none */
     shards_end_paths(&order->output->shards, found);
     interrupt_may_end("zksim: interrupted before the answer was printed\n");
     if (found->sweep.campaign.end == CAMPAIGN_REFUSED) {

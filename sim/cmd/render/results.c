@@ -239,18 +239,23 @@ static void add_explanation(GString *out, const struct record *record, const str
 }
 
 /* What a disk has lost explains the other violations, so it comes first. */
-void report_violations(GString *out, const struct record *record)
+static void add_explanations(GString *out, const struct record *record, enum verdict verdict)
 {
     const struct verdict_row *cause = verdict_named(record, guarantee_info(GUARANTEE_DURABLE_SERVER_STATE)->name);
-    if (cause != NULL && cause->verdict == VERDICT_VIOLATED) {
+    if (cause != NULL && cause->verdict == verdict) {
         add_explanation(out, record, cause);
     }
     const struct verdict_row *row;
     for (guint i = 0; (row = verdict_shown(record, i)) != NULL; i++) {
-        if (row->verdict == VERDICT_VIOLATED && row != cause) {
+        if (row->verdict == verdict && row != cause) {
             add_explanation(out, record, row);
         }
     }
+}
+
+void report_violations(GString *out, const struct record *record)
+{
+    add_explanations(out, record, VERDICT_VIOLATED);
 }
 
 /* What a guarantee holds in spite of. */
@@ -604,6 +609,7 @@ static void add_tables(GString *out, const struct record *record, bool is_verbos
         rule_results_table(out, record);
     }
     if (is_verbose) {
+        add_explanations(out, record, VERDICT_UNKNOWN);
         add_skipped(out, record);
     }
     g_string_append_c(out, '\n');
