@@ -284,7 +284,7 @@ static void take_lines(struct editor *editor, const struct scenario *scenario)
         enum duty duty = statement_info(line.kind)->duty;
         if (duty == DUTY_CHAOS) {
             editor->chaos_line = line.number;
-        } else if (duty == DUTY_QUORUM && scenario->quorum_unless_finale) {
+        } else if (duty == DUTY_QUORUM && g_str_equal(line.words[line.count - 1].text, "finale")) {
             editor->finale_line = line.number;
         }
         if (line.kind == STATEMENT_THEN_CLIENT || duty == DUTY_FAULT || duty == DUTY_POINT || duty == DUTY_CHAOS) {
