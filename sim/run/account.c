@@ -106,7 +106,7 @@ static void account_for_chaos(const struct account *account)
 
 static void account_for_healing(const struct account *account, const char *statement, int64_t from_ns)
 {
-    if (from_ns > (int64_t)account->ensemble->world->now) {
+    if (from_ns > (int64_t)account->ensemble->world->now && !account->simulation->has_settled) {
         LEFT_OUT(account, "the run ended before '%s from', so nobody knows whether everything recovers", statement);
     }
 }

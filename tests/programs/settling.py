@@ -46,6 +46,13 @@ def test_run_ends_once_it_has_settled() -> None:
     check(30 < simulated(text) < length_of("zksim-try/app.scn"), text)
 
 
+def test_run_with_a_fault_point_may_end_before_its_quiet_phase() -> None:
+    """The timer shows whether that run is made, or repeated, to its end."""
+    write("try: zk.exists('/')\nexcept Exception: threading.Timer(50, os._exit, [3]).start()\nsignal.pause()")
+    has(tried(0, "--seeds=2..2", "--faults=lose-answer"), "nothing failed")
+    has(tried(1, "--seeds=2..2", "--faults=lose-answer", "--with=set endWhenSettled 0"), "status 3")
+
+
 def test_some_runs_stay_whole() -> None:
     write(MEMBER % ("pass", "pass"))
     for options in (["--seeds=1..1"], ["--seeds=2..2", "--with=run for 70s"],
