@@ -324,8 +324,9 @@ void story_visit_call(struct story *story, const void *row, int rank)
     bool is_judged = rank == RANK_EVIDENCE && !story->is_about_servers;
     story_keep_call(story, call, rank);
     const struct message_row *line = standing_source_line(story->record, call);
-    if (line != NULL) {
-        story_keep_message(story, line, MIN(rank, RANK_LINK));
+    struct diagram_row *source = line == NULL ? NULL : story_keep_message(story, line, MIN(rank, RANK_LINK));
+    if (source != NULL) { /* it says more than the connection that the call took */
+        source->keeps_node = true;
     }
     story_follow_session(story, call->session, MIN(rank, RANK_LINK));
     follow_connection(story, call, call->watch || call->server < 0 ? rank - 1 : is_judged ? RANK_CONTEXT : rank - 3);

@@ -148,7 +148,8 @@ void story_name_answer(const struct story *story, const struct message_row *mess
 struct diagram_row *story_keep(struct story *story, const struct diagram_row *row, int rank);
 struct diagram_row *story_note(struct story *story, struct story_point at, int rank, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
-void story_keep_message(struct story *story, const struct message_row *message, int rank);
+/* Returns its last row, or NULL if it has none. */
+struct diagram_row *story_keep_message(struct story *story, const struct message_row *message, int rank);
 struct diagram_row *story_keep_fault(struct story *story, const struct fault_row *fault, int rank);
 
 /* The end of the session that has taken an ephemeral znode with it. */

@@ -65,17 +65,19 @@ static bool is_missed(const struct story *story, const struct message_row *messa
     return false;
 }
 
-void story_keep_message(struct story *story, const struct message_row *message, int rank)
+struct diagram_row *story_keep_message(struct story *story, const struct message_row *message, int rank)
 {
     struct diagram *rows = diagram_empty(story->record);
     bool is_late = story->is_overtaken[message - story_message(story, 0)] || is_missed(story, message);
     diagram_add_message(rows, message, is_late, story->until_ns);
+    struct diagram_row *kept = NULL;
     for (guint i = 0; i < rows->rows->len; i++) {
         story_name_answer(story, message, &g_array_index(rows->rows, struct diagram_row, i));
-        /* "vote" alone does not say for whom. */
-        story_keep(story, diagram_row_at(rows, i), rank)->has_fields |= message->channel == CHANNEL_ELECTION;
+        kept = story_keep(story, diagram_row_at(rows, i), rank);
+        kept->has_fields |= message->channel == CHANNEL_ELECTION; /* "vote" alone does not say for whom */
     }
     diagram_free(rows);
+    return kept;
 }
 
 /* ---- searching ---- */

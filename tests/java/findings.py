@@ -10,9 +10,10 @@ import sys
 from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
-from harness import TOP, check, run_tests
+from harness import TOP, ZKSIM, check, run_tests
 from java import CASES, LIBRARIES, compile_java, scenario
 from programs import FOLDER, call, has
+from terminal import run_on_terminal
 
 GO_ON = "mutex logs", "latch knows", "selector logs", "apache logs", "semaphore knows"
 STOP_OR_SHARE = ("mutex stops", "semaphore stops", "selector stops", "apache stops", "latch logs", "reader logs",
@@ -162,6 +163,14 @@ def test_the_cause_of_a_rare_failure() -> None:
     diagram = said.partition("   seconds")[2].partition("\n\n")[0]
     check(diagram.count("[OrderTest.java:19: client") == diagram.count("/orders/o- ") == 2, diagram)
     check(max(map(len, diagram.splitlines())) <= 100, diagram)
+
+
+def test_both_lines_fit_a_small_terminal() -> None:
+    compile_java(LIBRARIES, CASES / "OrderTest.java")
+    command = [ZKSIM, "try", "--junit", "-j1", "-cp", "classes:" + LIBRARIES, "--faults=lose-answer", "OrderTest"]
+    status, shown = run_on_terminal(command, FOLDER, 80)
+    diagram = shown.partition("   seconds")[2].partition("\n\n")[0]
+    check(status == 1 and diagram.count("[OrderTest.java:19") == diagram.count("/orders/o- ") == 2, shown)
 
 
 run_tests(globals())
