@@ -2,6 +2,8 @@
 #ifndef SIM_SCENARIO_FILES_PART_H
 #define SIM_SCENARIO_FILES_PART_H
 
+#include "sim/base/files/folder.h"
+#include "sim/base/files/text_file.h"
 #include "sim/base/host/cache.h"
 #include "sim/base/host/part.h"
 #include "sim/scenario/deployment/deployment.h"
@@ -13,7 +15,8 @@
 #define FILES_FUNCTIONS(X) \
     X(protocol_path_find_fixed) X(deployment_is_meant) X(deployment_parse) X(deployment_free) \
     X(data_directory_check) X(data_directory_load) X(data_directory_save) \
-    X(inheritance_take) X(inheritance_record) X(inheritance_free) X(cache_path) X(cache_use)
+    X(inheritance_take) X(inheritance_record) X(inheritance_free) \
+    X(cache_path) X(cache_use) X(text_file_read) X(folder_names) X(g_mkdir_with_parents) X(g_file_set_contents)
 struct files_part { FILES_FUNCTIONS(PART_FIELD) };
 /* clang-format on */
 extern const struct files_part *const files_part;

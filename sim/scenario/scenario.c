@@ -6,6 +6,7 @@
 #include "sim/base/files/text_file.h"
 #include "sim/base/text/shell_word.h"
 #include "sim/clients/script.h"
+#include "sim/scenario/files_part.h"
 #include "sim/scenario/program_line.h"
 #include "sim/scenario/scenario_chaos.h"
 #include "sim/scenario/scenario_configure.h"
@@ -519,7 +520,7 @@ static char *read_scenario(const char *path, gsize *length, GError **error)
         *length = piped->len;
         return g_memdup2(piped->str, piped->len + 1);
     }
-    char *text = text_file_read(path, SCENARIO_OCTETS_MAX, length, error);
+    char *text = FILES->text_file_read(path, SCENARIO_OCTETS_MAX, length, error);
     if (text != NULL && piped_path == NULL && !g_file_test(path, G_FILE_TEST_IS_REGULAR)) {
         piped_path = g_strdup(path);
         piped = g_string_new_len(text, (gssize)*length);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/base/files/text_file.h"
+#include "sim/scenario/files_part.h"
 #include "sim/scenario/own_code_part.h"
 #include "sim/scenario/scenario_same.h"
 #include "sim/store/sql_part.h"
@@ -31,7 +32,7 @@ static void add_file(struct scenario_line *line, uint32_t word, struct scenario 
     }
     g_autoptr(GError) problem = NULL;
     gsize length = 0;
-    g_autofree char *octets = text_file_read(path, QUERY_OCTETS_MAX, &length, &problem);
+    g_autofree char *octets = FILES->text_file_read(path, QUERY_OCTETS_MAX, &length, &problem);
     g_autofree char *sql = octets == NULL ? NULL : text_decode(name, octets, length, QUERY_OCTETS_MAX, &problem);
     if (sql == NULL) {
         line_fail(line, word, "%s%s", problem->message,

@@ -88,7 +88,7 @@ char *scenario_same_text(const char *path, const char *octets, size_t length, ch
         return refuse(path, words[0], "is neither beside this scenario nor in the library", error);
     }
     gsize other_length = 0;
-    g_autofree char *other = text_file_read(*origin, SCENARIO_OCTETS_MAX, &other_length, error);
+    g_autofree char *other = FILES->text_file_read(*origin, SCENARIO_OCTETS_MAX, &other_length, error);
     g_autofree char *text = other == NULL ? NULL : scenario_decode(*origin, other, other_length, error);
     if (text != NULL && has_statement(text)) {
         return refuse(path, words[0], "has '" STATEMENT "' too; name the file with the statements", error);
@@ -100,6 +100,6 @@ char *scenario_same_text(const char *path, const char *octets, size_t length, ch
 char *scenario_same_read(const char *path, char **origin, GError **error)
 {
     gsize length = 0;
-    g_autofree char *octets = text_file_read(path, SCENARIO_OCTETS_MAX, &length, error);
+    g_autofree char *octets = FILES->text_file_read(path, SCENARIO_OCTETS_MAX, &length, error);
     return octets == NULL ? NULL : scenario_same_text(path, octets, length, origin, error);
 }

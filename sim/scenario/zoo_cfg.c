@@ -353,7 +353,8 @@ static void read_dynamic_file(struct cfg_reader *reader, const GPtrArray *proper
     }
     g_autofree char *path = find_dynamic_file(reader, pointer);
     gsize length = 0;
-    g_autofree char *octets = path == NULL ? NULL : text_file_read(path, ZOO_CFG_OCTETS_MAX, &length, &reader->error);
+    g_autofree char *octets =
+        path == NULL ? NULL : FILES->text_file_read(path, ZOO_CFG_OCTETS_MAX, &length, &reader->error);
     const char *static_path = reader->path;
     reader->path = path;
     reader->is_in_dynamic_file = true;
@@ -643,7 +644,7 @@ struct zoo_cfg *zoo_cfg_read(const char *path, struct deployment_options options
                              GError **error)
 {
     gsize length = 0;
-    g_autofree char *octets = text_file_read(path, ZOO_CFG_OCTETS_MAX, &length, error);
+    g_autofree char *octets = FILES->text_file_read(path, ZOO_CFG_OCTETS_MAX, &length, error);
     g_autofree char *text = octets == NULL ? NULL : properties_decode(path, octets, length, ZOO_CFG_OCTETS_MAX, error);
     if (text == NULL) {
         return NULL;

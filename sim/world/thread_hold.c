@@ -16,11 +16,11 @@ const char *thread_hold_places(void)
 
 void thread_hold_foresee(const char *place)
 {
-    static GData *foreseen;
-    if (g_datalist_get_data(&foreseen, place) == NULL) {
+    static GHashTable *foreseen;
+    foreseen = foreseen != NULL ? foreseen : g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    if (g_hash_table_add(foreseen, g_strdup(place))) {
         places = places != NULL ? places : g_string_new(NULL);
         g_string_append_printf(places, "%s\n", place);
-        g_datalist_set_data(&foreseen, place, places);
     }
 }
 

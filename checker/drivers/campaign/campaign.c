@@ -54,6 +54,12 @@ static void work(void *self, const void *task, GString *answer)
     campaign->work(campaign->self, task, answer);
 }
 
+static struct child *execute(void *self, const void *task)
+{
+    const struct campaign *campaign = self;
+    return campaign->execute(campaign->self, task);
+}
+
 /* Returns whether any result is still to come. */
 static bool begin_tasks(struct campaign *campaign, struct worker_pool *pool)
 {
@@ -62,11 +68,7 @@ static bool begin_tasks(struct campaign *campaign, struct worker_pool *pool)
     for (; pool_has_room(pool) && choose(campaign, task); campaign->begun++) {
         task->is_watched = false; /* `choose` may have copied an earlier task */
         task->cpu_seconds = 0;
-        if (campaign->work != NULL) {
-            pool_ask(pool, task, size);
-        } else {
-            pool_add(pool, campaign->execute(campaign->self, task), task, size);
-        }
+        pool_ask(pool, task, size);
     }
     return !pool_is_empty(pool);
 }
@@ -172,6 +174,7 @@ void campaign_run(struct campaign *campaign)
         .is_unordered = campaign->choose != NULL,
         .hurries_machine = !campaign->survives_machine,
         .work = work,
+        .start = campaign->execute != NULL ? execute : NULL,
         .self = campaign,
         .workers_last = campaign->work != NULL && !campaign->forks_anew,
     });

@@ -163,8 +163,8 @@ static char *witness_of(const struct scenario *scenario, const GArray *marks)
 static void remember(const char *witness)
 {
     g_autofree char *folder = g_path_get_dirname(witness);
-    g_mkdir_with_parents(folder, 0700);
-    g_file_set_contents(witness, "", 0, NULL);
+    FILES->g_mkdir_with_parents(folder, 0700);
+    FILES->g_file_set_contents(witness, "", 0, NULL);
 }
 
 bool repeatable_check(const struct scenario *scenario, const struct simulation_options *options,

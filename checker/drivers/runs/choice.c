@@ -5,6 +5,7 @@
 #include "checker/guarantee.h"
 #include "protocol/flaw.h"
 #include "sim/base/host/status.h"
+#include "sim/scenario/files_part.h"
 
 const char *choice_guarantees(const void *self, size_t index)
 {
@@ -56,15 +57,11 @@ bool choice_number(const char *text, const char *what, uint64_t least, uint64_t 
 static GPtrArray *names_in(const char *folder, const char *suffix)
 {
     GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
-    GDir *dir = g_dir_open(folder, 0, NULL);
-    const char *name;
-    while (dir != NULL && (name = g_dir_read_name(dir)) != NULL) {
-        if (g_str_has_suffix(name, suffix)) {
-            g_ptr_array_add(names, g_strdup(name));
+    g_autoptr(GPtrArray) all = FILES->folder_names(folder, NULL);
+    for (guint i = 0; all != NULL && i < all->len; i++) {
+        if (g_str_has_suffix(all->pdata[i], suffix)) {
+            g_ptr_array_add(names, g_strdup(all->pdata[i]));
         }
-    }
-    if (dir != NULL) {
-        g_dir_close(dir);
     }
     g_ptr_array_add(names, NULL);
     return names;

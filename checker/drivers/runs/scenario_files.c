@@ -5,7 +5,7 @@
 #include "checker/drivers/runs/choice.h"
 #include "sim/base/host/installed.h"
 #include "sim/base/host/status.h"
-#include "sim/base/text/order.h"
+#include "sim/scenario/files_part.h"
 #include "sim/store/output/output_folder.h"
 #include "sim/syntax/scenario_line.h"
 
@@ -14,17 +14,11 @@
 /* What is in the folder, as paths, sorted. */
 static GPtrArray *list_folder(const char *folder, GError **error)
 {
-    GDir *dir = g_dir_open(folder, 0, error);
-    if (dir == NULL) {
-        return NULL;
+    GPtrArray *paths = FILES->folder_names(folder, error);
+    for (guint i = 0; paths != NULL && i < paths->len; i++) {
+        g_autofree char *name = paths->pdata[i];
+        paths->pdata[i] = g_build_filename(folder, name, NULL);
     }
-    GPtrArray *paths = g_ptr_array_new_with_free_func(g_free);
-    const char *name;
-    while ((name = g_dir_read_name(dir)) != NULL) {
-        g_ptr_array_add(paths, g_build_filename(folder, name, NULL));
-    }
-    g_dir_close(dir);
-    g_ptr_array_sort(paths, order_strings);
     return paths;
 }
 

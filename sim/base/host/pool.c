@@ -45,6 +45,10 @@ static _Noreturn void serve(const struct pool_options *options, GString *questio
 
 void pool_ask(struct worker_pool *pool, const void *question, size_t size)
 {
+    if (pool->options.start != NULL) {
+        pool_add(pool, pool->options.start(pool->options.self, question), question, size);
+        return;
+    }
     struct child *worker = g_queue_pop_head(&pool->idle);
     if (worker != NULL) {
         child_ask(worker, question, size);

@@ -18,6 +18,7 @@ struct pool_options {
 
     /* Only pool_ask() needs these.  `work` runs in a worker; a zero byte follows the question. */
     void (*work)(void *self, const void *question, GString *answer);
+    struct child *(*start)(void *self, const void *question); /* if it is given, this child takes a worker's place */
     void *self;
     bool workers_last;          /* otherwise each task has a new fork, which sees the parent's present memory */
     struct child_options child; /* `cpu_seconds` counts for each task */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include <glib.h>
 
@@ -124,6 +125,19 @@ gint64 g_get_monotonic_time(void)
 const gchar *g_getenv(const gchar *variable)
 {
     return getenv(variable);
+}
+
+/* WASI has no users. */
+uid_t getuid(void)
+{
+    return 0;
+}
+
+/* The page hands over only UTF-8, so a text that seems to have another encoding is damaged. */
+gchar *g_convert(const gchar *text, gssize length, const gchar *to, const gchar *from, gsize *read, gsize *written,
+                 GError **error) /* NOLINT(readability-function-size): GLib declares it */
+{
+    return NULL;
 }
 
 gboolean g_get_console_charset(const char **charset)

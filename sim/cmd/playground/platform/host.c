@@ -6,6 +6,7 @@
 #include "sim/base/host/installed.h"
 #include "sim/base/host/interrupt.h"
 #include "sim/base/host/lost.h"
+#include "sim/base/host/parent.h"
 #include "sim/base/host/status.h"
 #include "sim/base/host/terminal.h"
 #include "sim/base/host/version.h"
@@ -60,6 +61,12 @@ const char *lost_reason(void)
 void lost_note(const struct child *child, const char *who)
 {
     (void)child, (void)who;
+}
+
+/* No other zksim has started this one. */
+void parent_report(enum child_end end, const char *reason)
+{
+    (void)end, (void)reason;
 }
 
 char *installed_path(const char *name)
