@@ -135,6 +135,8 @@ def lasting(lines, number, length_ns):
 
 def refute_remedy(lines, remedy, name):
     cured = [line if line.removeprefix("flaw ") not in remedy["removed_flaws"] else "" for line in lines]
+    for rewritten in remedy["lines"]:
+        cured[rewritten["line"] - 1] = rewritten["text"]
     options = [f"--set={key}={value}" for key, value in remedy["set"].items()]
     if failed := sum(not run["as_expected"] for run in sweep(cured, FRESH, 50, *options)):
         yield "remedy", f"{failed} of 50 fresh seeds fail with {remedy}"
@@ -210,6 +212,15 @@ def test_the_limit_of_a_remedy():
         check(lasting(lines, limit["line"], limit["passes_ns"]), "the limit would go untested")
         false = list(refute_remedy(lines, found["remedy"], found["guarantee"]))
         check(not false, false)
+
+
+def test_a_remedy_that_rewrites_lines():
+    lines = ["servers 3", "clients 2", "workload register rate=4/s", "expect longest-outage < 3s",
+             "at 9s crash server 1 for 6..12s", "at 8s rolling-restart servers every 4s", "run for 40s"]
+    found = diagnose(lines)
+    check(found["remedy"]["lines"], found)
+    false = list(refute_remedy(lines, found["remedy"], found["guarantee"]))
+    check(not false, false)
 
 
 def test_drawn_failures():
