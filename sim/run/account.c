@@ -104,9 +104,10 @@ static void account_for_chaos(const struct account *account)
     }
 }
 
+/* A run that has settled has shown its recovery. */
 static void account_for_healing(const struct account *account, const char *statement, int64_t from_ns)
 {
-    if (from_ns > (int64_t)account->ensemble->world->now && !account->simulation->has_settled) {
+    if (from_ns > (int64_t)account->ensemble->world->now && !account->simulation->has_ended_settled) {
         LEFT_OUT(account, "the run ended before '%s from', so nobody knows whether everything recovers", statement);
     }
 }

@@ -74,7 +74,7 @@ struct simulation {
     struct inheritance *inheritance; /* NULL: the disks are empty at the start */
     struct chaos *chaos;
     instant_ns faults_stopped_at;        /* by `quorum from` or `quiet from`, or INSTANT_NEVER */
-    bool has_settled;                    /* which has ended the run before its time */
+    bool has_ended_settled;              /* endWhenSettled has ended the run early */
     struct client_faults *client_faults; /* NULL: the run has none */
     GArray *actions;                     /* struct action, the next one last */
     uint64_t order;                      /* last one given out */

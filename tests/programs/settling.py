@@ -47,10 +47,17 @@ def test_run_ends_once_it_has_settled() -> None:
 
 
 def test_run_with_a_fault_point_may_end_before_its_quiet_phase() -> None:
-    """The timer shows whether that run is made, or repeated, to its end."""
-    write("try: zk.exists('/')\nexcept Exception: threading.Timer(50, os._exit, [3]).start()\nsignal.pause()")
+    """The exit shows whether that run is made, or repeated, to its end.  Nothing lets zksim foresee it."""
+    write("try: zk.exists('/')\nexcept Exception: [time.sleep(1) for _ in range(65)], os._exit(3)\nsignal.pause()")
     has(tried(0, "--seeds=2..2", "--faults=lose-answer"), "nothing failed")
-    has(tried(1, "--seeds=2..2", "--faults=lose-answer", "--with=set endWhenSettled 0"), "status 3")
+    has(tried(1, "--seeds=2..2", "--faults=lose-answer", "--with=set endWhenSettled 0"), "fails at a fault point")
+
+
+def test_run_does_not_end_before_a_timer_that_a_fault_has_started() -> None:
+    for seconds in 26, 60:
+        write(f"try: zk.exists('/')\nexcept Exception: threading.Timer({seconds}, os._exit, [3]).start()\n"
+              "signal.pause()")
+        has(tried(1, "--seeds=1..1", "--faults=lose-answer", "--diagnosis=none"), "fails at a fault point", "status 3")
 
 
 def test_some_runs_stay_whole() -> None:

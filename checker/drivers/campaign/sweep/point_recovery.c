@@ -187,6 +187,21 @@ static bool does_rule_lack_time(const struct record *record)
     return does;
 }
 
+/* Whether a thread has begun a new kind of long wait since the first fault, such as a timer, and would wake in time. */
+static bool has_pending_reaction(const struct record *record, int64_t end_ns)
+{
+    int64_t fault_ms = inspection_first_fault_ns(record) / (int64_t)NS_PER_MS;
+    bool has = false;
+    for (guint i = 0; i < record->observations->len && !has; i++) {
+        const struct observation_row *row = record_observation_at(record, i);
+        if (fact_is(row, FACT_SLEEPS) && row->program_fact.a == row->program_fact.c) {
+            int64_t began_ms = row->time_ns / (int64_t)NS_PER_MS - row->program_fact.a;
+            has = began_ms >= fault_ms && row->program_fact.b < end_ns / (int64_t)NS_PER_MS - began_ms;
+        }
+    }
+    return has;
+}
+
 static bool do_programs_lack_time(const struct record *record)
 {
     const struct verdict_row *progress = verdict_named(record, INSPECTION_PREFIX "progress");
@@ -223,7 +238,8 @@ int64_t point_recovery_end_of_programs(const struct scenario *scenario, const st
         return 0;
     }
     if (record->run.simulated_ns < end_ns) {
-        bool is_open = judge_has_violation(record) || has_left_something_out(record) || do_programs_lack_time(record);
+        bool is_open = judge_has_violation(record) || has_left_something_out(record) || do_programs_lack_time(record) ||
+                       has_pending_reaction(record, end_ns);
         return may_have_ended_early && is_open ? end_ns : 0;
     }
     bool may_help = scenario->quiet_from_ns != 0 && quiet_ns < QUIET_PHASES_MAX * (quiet_ns - scenario->longer_ns) &&
