@@ -148,7 +148,7 @@ void story_name_answer(const struct story *story, const struct message_row *mess
 struct diagram_row *story_keep(struct story *story, const struct diagram_row *row, int rank);
 struct diagram_row *story_note(struct story *story, struct story_point at, int rank, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
-/* Returns its last row, or NULL if it has none. */
+/* Keeps the message's rows, and returns the last one or NULL. */
 struct diagram_row *story_keep_message(struct story *story, const struct message_row *message, int rank);
 struct diagram_row *story_keep_fault(struct story *story, const struct fault_row *fault, int rank);
 

@@ -4,31 +4,29 @@
 #include <string.h>
 
 #include "checker/drivers/labs/lab.h"
+#include "sim/base/files/folder.h"
 #include "sim/base/files/input_file.h"
 #include "sim/base/host/child.h"
 #include "sim/base/host/scratch.h"
-#include "sim/base/text/order.h"
 
 #define NUMBER "Your number: "
 
 /* The path of the file with that number among those with the suffix, counted round and round; NULL with an error. */
 static char *find_numbered(const char *folder, const char *suffix, uint64_t number, GError **error)
 {
-    GDir *dir = g_dir_open(folder, 0, error);
-    GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
-    const char *name;
-    while (dir != NULL && (name = g_dir_read_name(dir)) != NULL) {
-        if (g_str_has_suffix(name, suffix)) {
-            g_ptr_array_add(names, g_strdup(name));
+    g_autoptr(GPtrArray) names = folder_names(folder, error);
+    if (names == NULL) {
+        return NULL;
+    }
+    for (guint i = names->len; i-- > 0;) {
+        if (!g_str_has_suffix(names->pdata[i], suffix)) {
+            g_ptr_array_remove_index(names, i);
         }
     }
-    g_ptr_array_sort(names, order_strings);
     char *path = names->len == 0 ? NULL : g_build_filename(folder, g_ptr_array_index(names, number % names->len), NULL);
-    if (dir != NULL && path == NULL) {
+    if (path == NULL) {
         g_set_error(error, USAGE_ERROR, 0, "%s has no file whose name ends in %s", folder, suffix);
     }
-    g_clear_pointer(&dir, g_dir_close);
-    g_ptr_array_free(names, TRUE);
     return path;
 }
 

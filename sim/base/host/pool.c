@@ -14,7 +14,7 @@ struct worker_pool {
 
 struct worker_pool *pool_new(const struct pool_options *options)
 {
-    ensure(options->jobs > 0);
+    ensure(options->jobs > 0 && (options->start == NULL || !options->workers_last));
     struct worker_pool *pool = g_new0(struct worker_pool, 1);
     pool->options = *options;
     return pool;

@@ -18,7 +18,7 @@ struct pool_options {
 
     /* Only pool_ask() needs these.  `work` runs in a worker; a zero byte follows the question. */
     void (*work)(void *self, const void *question, GString *answer);
-    struct child *(*start)(void *self, const void *question); /* if it is given, this child takes a worker's place */
+    struct child *(*start)(void *self, const void *question); /* replaces `work`: starts a child that does the task */
     void *self;
     bool workers_last;          /* otherwise each task has a new fork, which sees the parent's present memory */
     struct child_options child; /* `cpu_seconds` counts for each task */
@@ -43,7 +43,7 @@ bool pool_has_room(const struct worker_pool *pool);
 /* Whether every result has been taken. */
 bool pool_is_empty(const struct worker_pool *pool);
 
-/* Begins a task in a worker.  The question is copied. */
+/* Begins a task in a worker, or by `start`.  The question is copied. */
 void pool_ask(struct worker_pool *pool, const void *question, size_t size);
 
 /* Takes over a child that the caller has started, as a task.  The question only comes back with the result. */

@@ -55,12 +55,8 @@ static mode_t mode_of(const char *folder, const char *name)
 /* Empty for anything but a folder, also for a link to one. */
 static GPtrArray *names_in(const char *path)
 {
-    GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
-    g_autoptr(GDir) folder = S_ISDIR(mode_of(path, NULL)) ? g_dir_open(path, 0, NULL) : NULL;
-    for (const char *name; folder != NULL && (name = g_dir_read_name(folder)) != NULL;) {
-        g_ptr_array_add(names, g_strdup(name));
-    }
-    return names;
+    GPtrArray *names = S_ISDIR(mode_of(path, NULL)) ? folder_names(path, NULL) : NULL;
+    return names != NULL ? names : g_ptr_array_new();
 }
 
 /* This and the other functions that return an int give 0, or the reason why not. */

@@ -11,7 +11,7 @@ struct worker_pool {
 
 struct worker_pool *pool_new(const struct pool_options *options)
 {
-    ensure(options->start == NULL && options->workers_last);
+    ensure(options->work != NULL && options->start == NULL && options->workers_last);
     struct worker_pool *pool = g_new(struct worker_pool, 1);
     *pool = (struct worker_pool){*options, .result.answer = g_string_new(NULL)};
     return pool;
