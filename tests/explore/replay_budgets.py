@@ -129,5 +129,15 @@ def test_a_point_names_its_targets():
     run('"sending create" reset leader | rest on client-1 for 1s', 2)
 
 
+def test_says_if_no_node_has_restarted():
+    """Nodes without files stay down unless the plan asks.  This register loses an answer only after a restart."""
+    text = (f"protocol {TOP}/tests/data/explorations/quorum_register.py\nnodes 3 replica\nask replica 3: write b\n"
+            "always requests succeed within 3s\nrun for 20s\n")
+    Path(SCENARIO).write_text(text)
+    said = zksim("explore", "-j1", SCENARIO, "--kills=1")
+    check("--restarts 1" in said, said)
+    replay_finds(text, "--kills=1 --restarts=1")
+
+
 if __name__ == "__main__":
     run_tests(globals())

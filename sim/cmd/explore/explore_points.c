@@ -153,7 +153,11 @@ static void print_tried(const struct points_order *order, const struct explorati
             gap = ", ";
         }
     }
-    g_string_append_printf(out, ".\nNot tried: other seeds%s and other orders of events.\n",
+    const struct point_plan *plan = &found->search.plan;
+    bool lacks_restarts = found->tried[FAULT_CRASH] + found->tried[FAULT_KILL] > 0 &&
+                          (plan->has_no_restarts || plan->budgets[FAULT_RESTART] == 0);
+    g_string_append_printf(out, ".\nNot tried: %sother seeds%s and other orders of events.\n",
+                           lacks_restarts ? "restarts (--restarts 1 adds one), " : "",
                            found->is_complete ? "" : ", more points");
 }
 
