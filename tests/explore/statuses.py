@@ -6,9 +6,11 @@ A search that passes is refuted if three of ten seeds that it did not use fail. 
 scenario with one fault that a budget of its plan allows, if that fails in eight of ten seeds.  No status may be 3.
 
 The lines that need only one path are left out, as the manual lists them: `expect violated`, and beside a budget
-`expect observed` and a fault that keeps the ensemble from ever serving.  ZKSIM_DRAWS=A..B selects the scenarios.
+`expect observed` and a fault that keeps the ensemble from ever serving.  So is the restart of a node
+without files, which a plan has to ask for.  ZKSIM_DRAWS=A..B selects the scenarios.
 """
 import collections
+import math
 import os
 import random
 import shutil
@@ -21,6 +23,7 @@ from programs import FOLDER
 
 FIRST, LAST = (int(end) for end in os.environ.get("ZKSIM_DRAWS", f"1..{volume(40, 2000)}").split(".."))
 UNUSED_SEEDS = range(501, 511)
+OWN_SEEDS = range(1, 5)  # a scenario with a line `seeds` claims nothing about others
 STEPS = "--steps=3000000"  # a search that then misses a witness is made again, with the default of 160 million
 WITNESSES = 5
 shutil.copy(os.path.join(TOP, "tests/data/explorations/quorum_register.py"), FOLDER)
@@ -165,6 +168,8 @@ def drawn(number):
         if draw.random() < 0.3:
             lines.append("explore faults end")
             witnesses = [line for line in witnesses if " for " in line or len(BUDGETS[budget]) == 1]
+        elif lines[0].startswith("protocol") and budget in ("crashes", "kills"):
+            witnesses = [line for line in witnesses if " for " not in line]
     lines += [draw.choice(PLAN_WORDS)] * (draw.random() < 0.1)
     return lines + (own_faults(draw, system) if draw.random() < 0.2 else []), witnesses
 
@@ -180,9 +185,10 @@ def status(command, lines, *options):
 
 def fails(lines, least):
     """Whether so many of the seeds fail.  It makes no more runs than it takes to tell."""
-    failed = 0
-    for done, seed in enumerate(UNUSED_SEEDS):
-        if failed >= least or failed + len(UNUSED_SEEDS) - done < least:
+    failed, seeds = 0, OWN_SEEDS if "seeds 1..4" in lines else UNUSED_SEEDS
+    least = math.ceil(least * len(seeds) / len(UNUSED_SEEDS))
+    for done, seed in enumerate(seeds):
+        if failed >= least or failed + len(seeds) - done < least:
             break
         failed += status("run", lines, f"--seed={seed}") == 1
     return failed >= least

@@ -31,7 +31,7 @@ FAULTS = ["crash {a}", "crash {a} for 1s", "restart {a}", "pause {a}", "resume {
           "reset {a} | {b}", "drop {a} -> rest", "move clients -> any server"]
 REQUESTS = ["get {path}", "sync {path}, children {path}", 'write /new "a b"', "write {path} 7"]
 # These are what the actions are meant to break.
-BREAKABLE = {"mutual-exclusion", "one-master", "fresh-reads", "rules", "commit-termination"}
+BREAKABLE = {"mutual-exclusion", "one-master", "fresh-reads", "rules", "ac-non-blocking"}
 
 
 def call(*arguments, statuses=(0,)):
