@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # tests/install/pythons.sh ZKSIM [TEST...]: both Python hosts work with the oldest and the newest Python that the manual names.
 # Each tells the stories that /usr/bin/python3 tells, and passes the hosts' tests, or only those given.
-# micromamba gets each from conda-forge into build/pythons/, with kazoo and greenlet.
+# micromamba gets each from conda-forge into build/pythons/, with kazoo, greenlet and pytest.
 set -uo pipefail
 zksim=$(realpath "$1")
 cd "$(dirname "$0")/../.." || exit
@@ -46,7 +46,7 @@ stories() {
 
 for version in 3.9 3.14; do
     prefix=$top/build/pythons/$version
-    if ! "$prefix/bin/python3" -c 'import greenlet, kazoo' 2> /dev/null; then
+    if ! "$prefix/bin/python3" -c 'import greenlet, kazoo, pytest' 2> /dev/null; then
         if ! command -v micromamba > /dev/null; then
             if [ -n "${CI:-}" ]; then # nobody reads the log of a job that passes
                 failed "Python $version needs micromamba"
@@ -55,7 +55,7 @@ for version in 3.9 3.14; do
             fi
             exit
         fi
-        micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "python=$version" kazoo greenlet || exit
+        micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "python=$version" kazoo greenlet pytest || exit
     fi
     with "$prefix" sim/cmd/package/bytecode.sh sim/live/python sim/plugin/python
     mkdir -p "$scratch/packages"

@@ -33,7 +33,8 @@ FAULTS = {
     "read-write-lock": ("every other copy waits", "^$"),
 }
 CORRECT = ["lock-holder", "semaphore-holders", "watches", "tree-cache", "counter-fixed"]
-if not importlib.metadata.version("kazoo").startswith("2.8."):
+IS_KAZOO_2_8 = importlib.metadata.version("kazoo").startswith("2.8.")
+if not IS_KAZOO_2_8:
     del FAULTS["read-write-lock"]
     CORRECT.append("read-write-lock")
 CONNECTS = "import os, socket, time, uuid\nfrom kazoo.client import KazooClient\nzk = KazooClient(os.environ['ZKSIM_HOSTS'])\nzk.start()\n"
@@ -90,7 +91,8 @@ def test_locking_queue(_, seed):
 
 @with_seed
 def test_try_lock(_, seed):
-    check_shrinking("try-lock", seed)
+    """The seed is one that shrinks quickly with kazoo 2.8."""
+    check_shrinking("try-lock", seed, effort=1 if IS_KAZOO_2_8 else 20, is_quick=IS_KAZOO_2_8)
 
 
 @with_seed

@@ -1,4 +1,6 @@
 """Follows a setting with DataWatch."""
+from __future__ import annotations
+
 import time
 
 from kazoo.client import KazooClient
