@@ -89,6 +89,12 @@ def test_run_goes_on_until_it_has_settled() -> None:
         has(call(1, *shlex.split(command[0])), "woke up")
 
 
+def test_run_does_not_go_on_after_all_copies_have_finished() -> None:
+    write("for _ in range(30): zk.retry(zk.exists, '/'), time.sleep(1)")
+    text = has(tried(0, "--seeds=1..12", "--faults=isolate,expire"), "nothing failed")
+    check(simulated(text) <= 12 * length_of("zksim-try/app.scn") and "for longer" not in text, text)
+
+
 def test_no_longer_run_is_advised_where_try_gives_up() -> None:
     write("zk.retry(zk.set, '/', b''); time.sleep(8)")
     text = call(0, "try", "ZKSIM_RESTART=always", "app.py", "--copies=1", "-j1", "--seeds=2..2", "--faults=reset")

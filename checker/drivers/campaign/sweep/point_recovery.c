@@ -106,11 +106,10 @@ static bool is_progress_in_doubt(const struct record *record)
     return progress != NULL && progress->warning.length > 0;
 }
 
-/* Of all such doubts, more time ends only that about a thread which backs off. */
-static bool has_sleeper(const struct record *record)
+static bool has_fact(const struct record *record, enum fact_kind kind)
 {
     for (guint i = 0; i < record->observations->len; i++) {
-        if (fact_is(record_observation_at(record, i), FACT_SLEEPS)) {
+        if (fact_is(record_observation_at(record, i), kind)) {
             return true;
         }
     }
@@ -142,7 +141,8 @@ static int64_t needed_end_ns(const struct scenario *scenario, const struct histo
            : is_progress_in_doubt(record)                 ? RECOVERY_IN_DOUBT
            : is_inspected && programs_lack_usual(history) ? RECOVERY_NO_USUAL
                                                           : RECOVERY_JUDGED;
-    return *gap == RECOVERY_UNSETTLED || (*gap == RECOVERY_IN_DOUBT && has_sleeper(record)) ? longer_ns : 0;
+    /* Of all doubts, more time ends only that about a thread which backs off. */
+    return *gap == RECOVERY_UNSETTLED || (*gap == RECOVERY_IN_DOUBT && has_fact(record, FACT_SLEEPS)) ? longer_ns : 0;
 }
 
 struct run_times point_recovery_look(const struct scenario *scenario, const struct record *record,
@@ -205,7 +205,8 @@ static bool has_pending_reaction(const struct record *record, int64_t end_ns)
 static bool do_programs_lack_time(const struct record *record)
 {
     const struct verdict_row *progress = verdict_named(record, INSPECTION_PREFIX "progress");
-    return programs_judged_at_ns(record) > record->run.simulated_ns || !programs_have_settled(record) ||
+    bool still_runs = has_fact(record, FACT_AT_END); /* copies that have finished need no more time */
+    return (still_runs && programs_judged_at_ns(record) > record->run.simulated_ns) || !programs_have_settled(record) ||
            (is_progress_in_doubt(record) && !progress->warning_is_note) || deadlock_needs_time(record) ||
            does_rule_lack_time(record);
 }
