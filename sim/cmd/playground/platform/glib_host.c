@@ -134,8 +134,9 @@ uid_t getuid(void)
 }
 
 /* The page hands over only UTF-8, so a text that seems to have another encoding is damaged. */
+/* NOLINTNEXTLINE(readability-function-size): GLib declares it */
 gchar *g_convert(const gchar *text, gssize length, const gchar *to, const gchar *from, gsize *read, gsize *written,
-                 GError **error) /* NOLINT(readability-function-size): GLib declares it */
+                 GError **error)
 {
     return NULL;
 }
