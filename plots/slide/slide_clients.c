@@ -325,7 +325,7 @@ void story_visit_call(struct story *story, const void *row, int rank)
     story_keep_call(story, call, rank);
     const struct message_row *line = standing_source_line(story->record, call);
     struct diagram_row *source = line == NULL ? NULL : story_keep_message(story, line, MIN(rank, RANK_LINK));
-    if (source != NULL) { /* if rows are scarce, the connection goes before the source line */
+    if (source != NULL && call->outcome == OUTCOME_INDETERMINATE) { /* a reader compares it with the retry's line */
         source->keeps_node = true;
     }
     story_follow_session(story, call->session, MIN(rank, RANK_LINK));
