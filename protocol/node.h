@@ -72,6 +72,7 @@ struct input {
     enum input_type type;
     bool is_quiet;     /* the quiet phase has begun, so a plug-in takes no rare path */
     bool is_disk_full; /* for a node whose writes fail at once, and not at their fsync */
+    bool is_backlog;   /* the process has resumed, and has not yet got all that arrived during its pause */
     instant_ns now;    /* the node's monotonic clock: every deadline is measured by it */
     int64_t
         wall_ahead_ns; /* what its wall clock shows more; milliseconds since 1970 are (now + wall_ahead_ns) / NS_PER_MS */

@@ -39,6 +39,11 @@ struct plugin *plugin_calls_node(void)
     return step.self;
 }
 
+const struct input *plugin_calls_input(void)
+{
+    return step.input;
+}
+
 struct outputs *plugin_calls_outputs(void)
 {
     return step.outputs;

@@ -18,8 +18,9 @@ extern const struct zksim_host plugin_calls;
 /* Sets the step that later calls belong to. */
 void plugin_calls_for(struct plugin *self, const struct input *input, struct outputs *outputs);
 
-/* These return the node that takes that step, and its outputs. */
+/* These return the node that takes that step, its input and its outputs. */
 struct plugin *plugin_calls_node(void);
+const struct input *plugin_calls_input(void);
 struct outputs *plugin_calls_outputs(void);
 
 /* Sends a message with this name, or bare bytes if it is NULL. */

@@ -112,6 +112,7 @@ static void forget_node(struct clockwork *clockwork, uint32_t index)
     schedule->waiting_bits = 0;
     schedule->wake_local = INSTANT_NEVER;
     schedule->busy_until = clockwork->world->now;
+    schedule->paused_until = 0;
     schedule->waiting.count = 0;
     schedule->data = (struct data_progress){0};
 }
@@ -121,7 +122,9 @@ static void life_changed(struct clockwork *clockwork, uint32_t index)
     const struct world_node *node = &clockwork->world->nodes[index];
     instant_ns now = clockwork->world->now;
     if (node->life == LIFE_UP) {
-        clockwork->nodes[index].has_resumed = true;
+        struct node_schedule *schedule = &clockwork->nodes[index];
+        schedule->has_resumed = true;
+        schedule->paused_until = node->paused ? INSTANT_NEVER : MIN(schedule->paused_until, now);
         clockwork_schedule_cpu(clockwork, index); /* it was resumed, or has just started */
         clockwork_schedule_node(clockwork, index);
         clockwork_schedule_links_to(clockwork, index, false);

@@ -168,12 +168,44 @@ static bool perform_source(struct clockwork *clockwork, uint32_t index, uint32_t
                                                 : clockwork_perform_connection_source(clockwork, index, source);
 }
 
+static bool has_arrived_by(const struct clockwork *clockwork, uint32_t source, instant_ns time)
+{
+    if (source_is_of_node(clockwork, source) || connection_source_kind(clockwork, source) == SOURCE_CONNECT_TIMEOUT) {
+        return false;
+    }
+    const struct connection *of = &clockwork->world->network.connections[connection_of_source(clockwork, source)];
+    const struct link *link = &of->links[connection_source_kind(clockwork, source) - SOURCE_LINK];
+    return link->count > 0 && link->stamped > 0 && link_segment(link, 0)->arrival <= time;
+}
+
+/* A real process finds all that arrived during its pause in its sockets, before any of its timeouts can end.  Here
+ * that takes several steps, so a node with real sockets is told to run no code in them. */
+__attribute__((noinline)) static bool perform_after_pause(struct clockwork *clockwork, uint32_t index)
+{
+    struct node_schedule *schedule = &clockwork->nodes[index];
+    const struct waiting *waiting = &schedule->waiting;
+    bool has_backlog = false;
+    for (uint32_t i = 0; i < waiting->count && !has_backlog; i++) {
+        uint32_t source = waiting->sources[(waiting->head + i) & (waiting->capacity - 1)];
+        has_backlog = has_arrived_by(clockwork, source, schedule->paused_until);
+    }
+    if (!has_backlog) {
+        schedule->paused_until = 0;
+    }
+    clockwork->world->nodes[index].has_backlog = has_backlog;
+    bool performed = perform_source(clockwork, index, take_waiting(clockwork, index));
+    clockwork->world->nodes[index].has_backlog = false;
+    return performed;
+}
+
 /* Performs the first source of the node's queue that still has something to do. */
 static bool work_off(struct clockwork *clockwork, uint32_t index)
 {
     bool performed = clockwork->nodes[index].has_resumed && expire_overdue_session(clockwork, index);
     while (!performed && clockwork->nodes[index].waiting.count > 0) {
-        performed = perform_source(clockwork, index, take_waiting(clockwork, index));
+        performed = clockwork->nodes[index].paused_until != 0
+                        ? perform_after_pause(clockwork, index)
+                        : perform_source(clockwork, index, take_waiting(clockwork, index));
     }
     if (performed) {
         count_vain_step(clockwork, index, true);

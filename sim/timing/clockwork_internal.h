@@ -54,6 +54,7 @@ struct data_progress {
 struct node_schedule {
     instant_ns started; /* when its latest process began to boot, or will */
     instant_ns busy_until;
+    instant_ns paused_until; /* INSTANT_NEVER during a pause; 0 once it has got all that arrived before that end */
     struct waiting waiting;
     struct random service;
     instant_ns wake_local; /* the deadline its queued wake-up is for, on its own clock; INSTANT_NEVER: none */

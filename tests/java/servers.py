@@ -39,6 +39,13 @@ def test_run_and_history():
     check("zksim$" not in shown, shown)
 
 
+def test_a_resumed_follower_reads_its_socket_before_it_times_out():
+    name = scenario(*CALM, "at 2s pause any follower for 4s", "run for 7s")
+    call(0, "run", name, APACHE, "--history=paused.db", "--record=messages")
+    shown = has(call(0, "show", "paused.db", "--from=6s", "--rows=5000"), "Exception when following the leader")
+    check("SocketTimeoutException" not in shown, shown)
+
+
 def test_guard_has_the_gaps_that_it_has_without_jars():
     needs(IS_SLOW)
     rule = "always looking leads to elected within 10s"

@@ -50,6 +50,10 @@ scenario 'servers 3' 'set use 1' 'sometimes reaches server='{1,2,3}
 expect 0 ' 0 not as expected' "$zksim" sweep "$own" --seeds 1..20
 # Only its pings keep this session.
 expect 0 ' 0 sessions expired' "$zksim" sweep "$own" --seeds 1..20
+# An event that has arrived during a pause is read before the receive timeout is tested.
+printf '%s\n' "protocol $PWD/tests/data/plugins/c-client.c" 'nodes 2 app' 'servers 1' 'set use 5' 'run for 10s' \
+    'at 0s isolate app 2 for 3s' 'at 1s pause app 1 for 4.5s' 'expect observed done' > "$own"
+expect_status 0 "$zksim" run "$own"
 
 # ---- what is not simulated ----
 scenario

@@ -68,6 +68,28 @@ def test_partition_and_crash():
     check(kinds == {"TCP connect", "TCP accept", "TCP close", "log"}, f"the history has {kinds}")
 
 
+def test_a_resumed_copy_finds_what_arrived_during_its_pause():
+    completes("""
+        import select
+        if me == 0:
+            listener = socket.create_server(("", 7000))
+            callers = [listener.accept()[0] for _ in range(2)]
+            for _ in range(7):
+                for caller in callers:
+                    caller.sendall(b"x")
+                time.sleep(1)
+            time.sleep(99)
+        time.sleep(2)
+        both = [socket.create_connection(("app-1", 7000), timeout=3) for _ in range(2)]
+        start = time.monotonic()
+        while time.monotonic() < start + 4:  # until after the pause
+            for own in select.select(both, [], [], 0)[0]:
+                own.recv(99)
+            time.sleep(0.01)
+        assert all(own.recv(99).startswith(b"xxxx") for own in both)
+    """, "at 4s pause app-2 for 5s", copies=2, seconds=12)
+
+
 def test_http_to_another_copy_and_to_itself():
     completes("""
         import xmlrpc.client, xmlrpc.server
@@ -109,6 +131,14 @@ def test_java():
     scenario({"2 as app": "Cluster"}, "at 6s partition app-1 | app-2 for 6s", "at 25s crash app-1 for 1s", seconds=35)
     call(0, "run", "app.scn", "--history=java.db")
     has(call(0, "show", "java.db", "--rows=5000"), "all is done")
+
+
+def test_a_pause_times_out_no_read_of_java_whose_data_has_arrived():
+    compile_java(".", CASES / "Paused.java")
+    scenario({"2 as app": "Paused"}, "at 3.5s pause app-2 for 5s", seconds=15)
+    call(0, "run", "app.scn", "--history=paused.db")
+    shown = call(0, "show", "paused.db", "--rows=5000")
+    check(shown.count("got 10 bytes") == 2, shown)
 
 
 run_tests(globals())

@@ -334,7 +334,7 @@ static GByteArray *begin_request(struct apache *self, const struct input *input,
     self->told_changes = self->holds->changes;
     return jvm_begin(&(struct jvm_head){kind, self->number, (int64_t)(input->now / NS_PER_MS),
                                         wall_ns / (int64_t)NS_PER_MS, self->seed ^ self->holds->salt,
-                                        input->is_disk_full, subject, holds});
+                                        input->is_disk_full, input->is_backlog, subject, holds});
 }
 
 static GByteArray *begin_life(struct apache *self, const struct input *input, struct outputs *outputs)

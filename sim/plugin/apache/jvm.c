@@ -86,8 +86,8 @@ GByteArray *jvm_begin(const struct jvm_head *head)
     jvm_add_long(request, head->monotonic_ms);
     jvm_add_long(request, head->wall_ms);
     jvm_add_long(request, (int64_t)head->seed);
-    uint8_t is_disk_full = head->is_disk_full;
-    add_raw(request, &is_disk_full, 1);
+    const uint8_t flags[] = {head->is_disk_full, head->is_backlog};
+    add_raw(request, flags, sizeof flags);
     jvm_add_int(request, (int32_t)head->subject);
     jvm_add_bytes(request, head->holds == NULL ? bytes_null() : bytes_of(head->holds));
     return request;

@@ -2,8 +2,8 @@
  *
  * A request and an answer each begin with their length.  Numbers and buffers are as in jute.
  *
- *   request = int input, int server, long monotonic ms, long wall ms, long seed, bool disk is full, int subject,
- *             buffer holds, rest
+ *   request = int input, int server, long monotonic ms, long wall ms, long seed, bool disk is full, bool backlog,
+ *             int subject, buffer holds, rest
  *   answer  = items: int output, long first, long second, buffer text, buffer bytes
  *
  * sim/plugin/java/host/servers/Wire.java is the other end.  Each run borrows a JVM (sim/plugin/exec/lender.h).
@@ -70,7 +70,7 @@ struct jvm_head {
     server_id_t server;
     int64_t monotonic_ms, wall_ms;
     uint64_t seed;
-    bool is_disk_full;
+    bool is_disk_full, is_backlog;
     uint32_t subject;
     const char *holds; /* a line "KIND PLACE MS PPM DEPTH" for each in force; NULL: they have not changed */
 };

@@ -96,8 +96,8 @@ static bool take_turn(const struct zksim_handles *handles, struct zksim_handle *
 void c_client_run(const struct plugin_program *program)
 {
     struct zksim_handles *handles = program->handles;
-    uint64_t wait_ms = UINT64_MAX;
-    for (bool all_wait = false; !all_wait;) {
+    uint64_t wait_ms = 0; /* after a pause, the library runs only when its sockets hold all that has arrived */
+    for (bool all_wait = plugin_calls_input()->is_backlog; !all_wait;) {
         all_wait = true;
         wait_ms = UINT64_MAX;
         for (size_t i = 0; i < HANDLES_MAX; i++) {

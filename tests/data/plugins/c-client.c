@@ -7,7 +7,7 @@
 
 ZKSIM_LIBRARY("zookeeper_st");
 
-enum { TWO_HANDLES, ANY_HOST, READ_ONLY, MANY_HANDLES, BOTH_CLIENTS };
+enum { TWO_HANDLES, ANY_HOST, READ_ONLY, MANY_HANDLES, BOTH_CLIENTS, STAYS_CONNECTED };
 enum { DONE, REACHES };
 
 static zhandle_t *writer, *reader;
@@ -50,11 +50,30 @@ static void watch(zhandle_t *handle, int type, int state, const char *path, void
     }
 }
 
+static void is_absent(int result, const struct Stat *stat, const void *context)
+{
+    assert(result == ZNONODE);
+}
+
+static void watch_without_loss(zhandle_t *handle, int type, int state, const char *path, void *context)
+{
+    assert(state == ZOO_CONNECTED_STATE);
+    if (type == ZOO_CREATED_EVENT) {
+        zksim_observe(DONE);
+    } else if (zksim_self() == 0) {
+        zoo_aexists(handle, "/a", 1, is_absent, NULL);
+    } else {
+        zoo_acreate(handle, "/a", "", 0, &ZOO_OPEN_ACL_UNSAFE, 0, created, NULL);
+    }
+}
+
 static void start(void)
 {
     int64_t use = zksim_setting(0);
     if (use == TWO_HANDLES) {
         writer = zookeeper_init("server-2:2181", watch, 30000, NULL, NULL, 0);
+    } else if (use == STAYS_CONNECTED) {
+        zookeeper_init("server-1:2181", watch_without_loss, 6000, NULL, NULL, 0);
     } else if (use == BOTH_CLIENTS) {
         zksim_zk_open(NULL);
     } else {

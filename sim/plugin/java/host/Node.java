@@ -130,6 +130,7 @@ public abstract class Node extends Copy {
             return;
         }
         beginStep((Long) input.get("monotonic"), (Long) input.get("wall"), (Long) input.get("seed"));
+        setBacklog(input.containsKey("backlog"));
         if (ending != null) {
             return;
         }

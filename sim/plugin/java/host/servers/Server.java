@@ -105,6 +105,7 @@ final class Server extends Copy {
 
     void take(Request request) throws IOException {
         beginStep(request.monotonic, request.wall, request.seed);
+        setBacklog(request.isBacklog);
         holds.beginStep(request);
         folder.isFull = request.isDiskFull;
         int subject = request.subject;

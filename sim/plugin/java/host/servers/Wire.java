@@ -39,6 +39,7 @@ final class Wire {
         final long wall;
         final long seed;
         final boolean isDiskFull;
+        final boolean isBacklog;
         final int subject;
         /** Null if they have not changed. */
         final String holds;
@@ -51,6 +52,7 @@ final class Wire {
             wall = bytes.getLong();
             seed = bytes.getLong();
             isDiskFull = bytes.get() != 0;
+            isBacklog = bytes.get() != 0;
             subject = bytes.getInt();
             rest = bytes;
             boolean hasHolds = bytes.getInt(bytes.position()) >= 0;

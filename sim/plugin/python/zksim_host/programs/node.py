@@ -149,7 +149,8 @@ class Node:
             self.take_timer(line["timer"])
         else:
             self.start(line["dest"], line["start"])
-        scheduler.run()
+        if "backlog" not in line:
+            scheduler.run()
         if self.program.has_volumes:
             volumes.end_step()
         if attributes.writers:
@@ -159,12 +160,14 @@ class Node:
         if scheduler.ending is None and scheduler.polled_ms >= BUSY_WAIT_MS and self.program.variables.get("ZKSIM_BUSY_WAIT") == "fail":
             why = "a loop tests a flag or the clock without ever waiting; use Event.wait() or time.sleep()"
             scheduler.ending = {"fail": why, "trace": "\n".join(stacks.of_all())}
-        if scheduler.ending is None and scheduler.now >= self.next_search:
+        if scheduler.ending is None and scheduler.now >= self.next_search and "backlog" not in line:
             self.next_search = scheduler.now + MS_BETWEEN_SEARCHES
             scheduler.ending = deadlock.find_in_copy() or scheduler.ending
         if scheduler.ending is not None:
             return self.end(scheduler.ending)
         due = min(scheduler.next_due(), self.next_search + deadlock.PATIENCE_MS)
+        if "backlog" in line:  # the threads run in the next step without it
+            due = scheduler.now + 1
         if due != self.armed:
             self.armed = due
             outputs.append('{"arm":"wake","ms":%d}\n' % (due - scheduler.now))
