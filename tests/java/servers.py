@@ -46,6 +46,11 @@ def test_a_resumed_follower_reads_its_socket_before_it_times_out():
     check("SocketTimeoutException" not in shown, shown)
 
 
+def test_a_leader_does_not_rest_while_it_gets_what_arrived_during_its_pause():
+    name = scenario("servers 3", "clients 3", "workload register rate=20/s", "every 1s pause leader for 400ms", "run for 5s")
+    call(0, "run", name, APACHE)
+
+
 def test_guard_has_the_gaps_that_it_has_without_jars():
     needs(IS_SLOW)
     rule = "always looking leads to elected within 10s"

@@ -175,7 +175,9 @@ public abstract class Node extends Copy {
     final String endStep() {
         if (ending == null) {
             volumes.report(this, false);
-            beforeStepEnds();
+            if (!hasBacklog()) {
+                beforeStepEnds();
+            }
         }
         if (ending != null) {
             volumes.report(this, true);

@@ -101,7 +101,7 @@ final class Stalls {
                 return false;
             }
         }
-        return isRunning();
+        return !server.hasBacklog() && isRunning();
     }
 
     private boolean isRunning() {
