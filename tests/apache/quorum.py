@@ -311,6 +311,9 @@ def digest_problems(ensemble):
         count = re.search(r"^zk_digest_mismatches_count\s+(\d+)", word(int(ensemble.ports[number - 1].split(":")[1]), "mntr"), re.M)
         if count is None or count.group(1) != "0":
             problems.append("server %d: zk_digest_mismatches_count is %s" % (number, count and count.group(1)))
+            # The log tells a wrong digest of a transaction from Apache's bug `fuzzy-digest`, which concerns snapshots.
+            with open(os.path.join(ensemble.foreign[number].folder, "zookeeper-%d.log" % number), encoding="utf-8") as log:
+                problems += [line.rstrip() for line in log if "digest" in line.lower()][-10:]
     return problems
 
 
