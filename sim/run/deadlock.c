@@ -16,9 +16,15 @@ static void fire(struct world *world, uint32_t node, const struct plugin_program
     world_step_node(world, node, &input);
 }
 
+/* Threads that a backlog has woken run with the copy's next timer.  A copy that has ended sets none. */
+static bool is_held_up(const struct world_node *node)
+{
+    return node->paused || (node->took_backlog && node_next_deadline(node->node).at != INSTANT_NEVER);
+}
+
 static enum copy_state ask(struct world *world, uint32_t node, const struct plugin_program *program)
 {
-    if (world->nodes[node].life != LIFE_UP || world->nodes[node].paused) {
+    if (world->nodes[node].life != LIFE_UP || is_held_up(&world->nodes[node])) {
         return world->nodes[node].life == LIFE_UP ? COPY_RUNS : COPY_ENDED;
     }
     fire(world, node, program, "end");

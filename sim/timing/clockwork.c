@@ -112,7 +112,7 @@ static void forget_node(struct clockwork *clockwork, uint32_t index)
     schedule->waiting_bits = 0;
     schedule->wake_local = INSTANT_NEVER;
     schedule->busy_until = clockwork->world->now;
-    schedule->paused_until = 0;
+    schedule->resumed = 0;
     schedule->waiting.count = 0;
     schedule->data = (struct data_progress){0};
 }
@@ -124,7 +124,11 @@ static void life_changed(struct clockwork *clockwork, uint32_t index)
     if (node->life == LIFE_UP) {
         struct node_schedule *schedule = &clockwork->nodes[index];
         schedule->has_resumed = true;
-        schedule->paused_until = node->paused ? INSTANT_NEVER : MIN(schedule->paused_until, now);
+        if (node->paused && (node->is_apache || node->kind == NODE_PLUGIN)) {
+            schedule->resumed = INSTANT_NEVER;
+        } else if (schedule->resumed == INSTANT_NEVER) {
+            schedule->resumed = now;
+        }
         clockwork_schedule_cpu(clockwork, index); /* it was resumed, or has just started */
         clockwork_schedule_node(clockwork, index);
         clockwork_schedule_links_to(clockwork, index, false);

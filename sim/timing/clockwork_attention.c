@@ -118,7 +118,7 @@ static void count_vain_step(struct clockwork *clockwork, uint32_t index, bool wa
     if (node->kind != NODE_SERVER) {
         return;
     }
-    if (!waited || node->deeds != schedule->deeds) {
+    if (!waited || node->took_backlog || node->deeds != schedule->deeds) {
         schedule->vain_steps = 0;
         schedule->vain_from = now;
         schedule->deeds = node->deeds;
@@ -161,13 +161,6 @@ __attribute__((noinline)) static bool expire_overdue_session(struct clockwork *c
     return false;
 }
 
-/* Lets the node handle a due source.  Returns false if nothing happened after all. */
-static bool perform_source(struct clockwork *clockwork, uint32_t index, uint32_t source)
-{
-    return source_is_of_node(clockwork, source) ? clockwork_perform_node_source(clockwork, index, source % NODE_SOURCES)
-                                                : clockwork_perform_connection_source(clockwork, index, source);
-}
-
 static bool has_arrived_by(const struct clockwork *clockwork, uint32_t source, instant_ns time)
 {
     if (source_is_of_node(clockwork, source) || connection_source_kind(clockwork, source) == SOURCE_CONNECT_TIMEOUT) {
@@ -178,23 +171,32 @@ static bool has_arrived_by(const struct clockwork *clockwork, uint32_t source, i
     return link->count > 0 && link->stamped > 0 && link_segment(link, 0)->arrival <= time;
 }
 
-/* A real process finds all that arrived during its pause in its sockets, before any of its timeouts can end.  Here
- * that takes several steps, so a node with real sockets is told to run no code in them. */
-__attribute__((noinline)) static bool perform_after_pause(struct clockwork *clockwork, uint32_t index)
+/* Whether this source or a waiting one has something that arrived before the node resumed.  A real process finds all
+ * of that in its sockets at once.  Here it takes several steps, in which a program must not run and time out. */
+__attribute__((cold)) static bool find_backlog(struct clockwork *clockwork, uint32_t index, uint32_t source)
 {
     struct node_schedule *schedule = &clockwork->nodes[index];
     const struct waiting *waiting = &schedule->waiting;
-    bool has_backlog = false;
-    for (uint32_t i = 0; i < waiting->count && !has_backlog; i++) {
-        uint32_t source = waiting->sources[(waiting->head + i) & (waiting->capacity - 1)];
-        has_backlog = has_arrived_by(clockwork, source, schedule->paused_until);
+    bool is_found = has_arrived_by(clockwork, source, schedule->resumed);
+    for (uint32_t i = 0; i < waiting->count && !is_found; i++) {
+        uint32_t other = waiting->sources[(waiting->head + i) & (waiting->capacity - 1)];
+        is_found = has_arrived_by(clockwork, other, schedule->resumed);
     }
-    if (!has_backlog) {
-        schedule->paused_until = 0;
+    if (!is_found) {
+        schedule->resumed = 0;
     }
-    clockwork->world->nodes[index].has_backlog = has_backlog;
-    bool performed = perform_source(clockwork, index, take_waiting(clockwork, index));
-    clockwork->world->nodes[index].has_backlog = false;
+    return is_found;
+}
+
+/* Lets the node handle a due source.  Returns false if nothing happened after all. */
+static bool perform_source(struct clockwork *clockwork, uint32_t index, uint32_t source)
+{
+    struct world_node *node = &clockwork->world->nodes[index];
+    node->has_backlog = clockwork->nodes[index].resumed != 0 && find_backlog(clockwork, index, source);
+    bool performed = source_is_of_node(clockwork, source)
+                         ? clockwork_perform_node_source(clockwork, index, source % NODE_SOURCES)
+                         : clockwork_perform_connection_source(clockwork, index, source);
+    node->has_backlog = false;
     return performed;
 }
 
@@ -203,9 +205,7 @@ static bool work_off(struct clockwork *clockwork, uint32_t index)
 {
     bool performed = clockwork->nodes[index].has_resumed && expire_overdue_session(clockwork, index);
     while (!performed && clockwork->nodes[index].waiting.count > 0) {
-        performed = clockwork->nodes[index].paused_until != 0
-                        ? perform_after_pause(clockwork, index)
-                        : perform_source(clockwork, index, take_waiting(clockwork, index));
+        performed = perform_source(clockwork, index, take_waiting(clockwork, index));
     }
     if (performed) {
         count_vain_step(clockwork, index, true);

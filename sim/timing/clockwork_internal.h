@@ -54,7 +54,7 @@ struct data_progress {
 struct node_schedule {
     instant_ns started; /* when its latest process began to boot, or will */
     instant_ns busy_until;
-    instant_ns paused_until; /* INSTANT_NEVER during a pause; 0 once it has got all that arrived before that end */
+    instant_ns resumed; /* when a program or jar last did; INSTANT_NEVER: it is paused; 0: it has no backlog */
     struct waiting waiting;
     struct random service;
     instant_ns wake_local; /* the deadline its queued wake-up is for, on its own clock; INSTANT_NEVER: none */

@@ -280,7 +280,8 @@ static void deliver(struct clockwork *clockwork, uint32_t index, uint32_t to)
     struct world_event event = {.kind = EVENT_DELIVER, .node = to, .subject = index};
     bool breaks = false;
     bool is_alone = clockwork->config.data.is_on && clockwork_data_begin_sync(clockwork, index, to);
-    if (clockwork->config.pieces_ppm > 0 && !is_alone && !is_datagram(&world->network.connections[index / 2])) {
+    if (clockwork->config.pieces_ppm > 0 && !is_alone && !is_datagram(&world->network.connections[index / 2]) &&
+        !world->nodes[to].has_backlog) {
         event.more = draw_pieces(clockwork, index, to, &breaks);
     }
     if (!breaks && draw_tear(clockwork, index, to, event.more + 1)) {

@@ -144,9 +144,10 @@ struct world_node {
     enum node_kind kind;
     enum node_life life;
     bool paused;
-    bool has_backlog; /* for input.is_backlog; a scheduler with time sets it for one step */
-    bool starting;    /* LIFE_DOWN and to be booted: a scheduler with time says when */
-    bool exited;      /* LIFE_DOWN because the process ended itself */
+    bool has_backlog;  /* for input.is_backlog; a scheduler with time sets it for one step */
+    bool took_backlog; /* in its last step, so its threads have yet to run */
+    bool starting;     /* LIFE_DOWN and to be booted: a scheduler with time says when */
+    bool exited;       /* LIFE_DOWN because the process ended itself */
     bool is_observer;
     bool is_apache;        /* the server's process is Apache's, or was when it last ran */
     uint32_t slow_percent; /* of its CPU; 100: as drawn */

@@ -40,6 +40,7 @@ def test_run_and_history():
 
 
 def test_a_resumed_follower_reads_its_socket_before_it_times_out():
+    needs(IS_SLOW)
     name = scenario(*CALM, "at 2s pause any follower for 4s", "run for 7s")
     call(0, "run", name, APACHE, "--history=paused.db", "--record=messages")
     shown = has(call(0, "show", "paused.db", "--from=6s", "--rows=5000"), "Exception when following the leader")
@@ -47,7 +48,15 @@ def test_a_resumed_follower_reads_its_socket_before_it_times_out():
 
 
 def test_a_leader_does_not_rest_while_it_gets_what_arrived_during_its_pause():
+    needs(IS_SLOW)
     name = scenario("servers 3", "clients 3", "workload register rate=20/s", "every 1s pause leader for 400ms", "run for 5s")
+    call(0, "run", name, APACHE)
+
+
+def test_what_arrived_during_a_pause_is_no_livelock():
+    needs(IS_SLOW)
+    name = scenario("servers 1", "clients 10", "network wan", "workload load window=64 read=100%", "set livelockSteps 100",
+                    "at 2s pause server 1 for 1s", "run for 3200ms")
     call(0, "run", name, APACHE)
 
 

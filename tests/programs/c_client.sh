@@ -54,6 +54,7 @@ expect 0 ' 0 sessions expired' "$zksim" sweep "$own" --seeds 1..20
 printf '%s\n' "protocol $PWD/tests/data/plugins/c-client.c" 'nodes 2 app' 'servers 1' 'set use 5' 'run for 10s' \
     'at 0s isolate app 2 for 3s' 'at 1s pause app 1 for 4.5s' 'expect observed done' > "$own"
 expect_status 0 "$zksim" run "$own"
+expect 0 ' 0 not as expected' "$zksim" sweep "$own" --seeds 1..5 --set tcpPieces=100%
 
 # ---- what is not simulated ----
 scenario

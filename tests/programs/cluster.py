@@ -90,6 +90,21 @@ def test_a_resumed_copy_finds_what_arrived_during_its_pause():
     """, "at 4s pause app-2 for 5s", copies=2, seconds=12)
 
 
+def test_a_run_that_ends_before_the_threads_of_a_resumed_copy_run_is_no_deadlock():
+    write("""
+        zk.stop()
+        if me == 0:
+            caller = socket.create_server(("", 7000)).accept()[0]
+            time.sleep(26)
+            caller.sendall(b"x")
+            caller.close()
+            time.sleep(99)
+        time.sleep(1)
+        socket.create_connection(("app-1", 7000)).recv(9)
+    """, "at 25s pause app-2 for 4999500us", copies=2, seconds=30)
+    call(0, "run", "app.scn")
+
+
 def test_http_to_another_copy_and_to_itself():
     completes("""
         import xmlrpc.client, xmlrpc.server

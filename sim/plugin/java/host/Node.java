@@ -124,7 +124,7 @@ public abstract class Node extends Copy {
     }
 
     final void take(Map<?, ?> input) {
-        if (input.containsKey("unmap")) { // a fault is about to end the process; none of its threads is ready
+        if (input.containsKey("unmap")) { // a fault is about to end the process; a backlog stays, so no thread runs
             activate();
             ending = DONE;
             return;

@@ -166,7 +166,7 @@ class Node:
         if scheduler.ending is not None:
             return self.end(scheduler.ending)
         due = min(scheduler.next_due(), self.next_search + deadlock.PATIENCE_MS)
-        if "backlog" in line:  # the threads run in the next step without it
+        if "backlog" in line:  # the threads run in the first step that has no backlog
             due = scheduler.now + 1
         if due != self.armed:
             self.armed = due
