@@ -42,7 +42,7 @@ for name; do
     case $name in
         refactoring) answers "$name" 0 '^Nothing broke\.' '^guard passed .*: same$' ;;
         slower-election) answers "$name" 2 '^Nothing broke\.' 'elect.*\+[0-9.]+ ?%' '^guard FAILED .*: changed$' ;;
-        lost-write) answers "$name" 2 '^BROKE: ' '^    expect +violated ' '^The base does not fail' ;;
+        lost-write) answers "$name" 2 '^BROKE: ' '^    expect +violated ' '^Cause: the change\. The base does not fail' ;;
         fewer-acks) answers "$name" 0 '^Nothing broke\.' 'messages.*-[0-9.]+ ?%' '^guard passed .*: changed$' ;;
         unreached) answers "$name" 0 '^  protocol/zab/learner.c:[0-9]+: 1 line never ran' ': not exercised$' ;;
         # A correct change may still be slower, or have another policy.
