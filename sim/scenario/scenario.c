@@ -431,7 +431,7 @@ char *scenario_decode(const char *name, const char *octets, size_t length, GErro
         g_autoptr(GString) word = g_string_new(NULL);
         shell_add_path(word, name);
         g_set_error(error, SCENARIO_ERROR, SCENARIO_ERROR_TEXT,
-                    "%s is a schedule, not a scenario; a schedule is for `zksim replay%s`", name, word->str);
+                    "%s:1: this is a schedule, not a scenario; a schedule is for `zksim replay%s`", name, word->str);
         g_clear_pointer(&clean, g_free);
     } else if (clean != NULL) {
         lines_plain_blanks(clean);

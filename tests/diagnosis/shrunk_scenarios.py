@@ -31,7 +31,7 @@ def test_a_schedule_is_for_replay():
     (FOLDER / "my.schedule").write_text("zksim schedule 1\nseed 1\nfrom boot\nscenario\n| run for 1s\nmoves\n")
     for command in "run", "sweep", "shrink", "why", "assess", "serve", "throughput", "compare my.schedule":
         text = call(2, *command.split(), "my.schedule")
-        has(text, "my.schedule is a schedule, not a scenario; a schedule is for `zksim replay my.schedule`")
+        has(text, "my.schedule:1: this is a schedule, not a scenario; a schedule is for `zksim replay my.schedule`")
         check(text.count("\n") == 1, (command, text))
 
 
