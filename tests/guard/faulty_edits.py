@@ -209,10 +209,13 @@ def test_which_lines_count_as_removed(folder):
 
 def test_a_pass_says_what_it_rules_out(folder):
     project = new_project(folder)
-    found = guard(project, 0, "--only chaos --cpu 1s")
-    runs = found["ruled_out"]["runs"]
-    check(runs > 6 and found["ruled_out"]["one_in"] == runs // 3, found["ruled_out"])
-    has(log(project, 0, "--only chaos --cpu 1s"), "runs with random faults passed, so a failure in fewer than one run",
+    for seconds in 1, 4, 16:  # a slow machine, or a build with sanitizers, needs more time for enough runs
+        options = f"--only chaos --cpu {seconds}s"
+        ruled_out = guard(project, 0, options)["ruled_out"]
+        if ruled_out["runs"] > 12:
+            break
+    check(ruled_out["runs"] > 6 and ruled_out["one_in"] == ruled_out["runs"] // 3, ruled_out)
+    has(log(project, 0, options), "runs with random faults passed, so a failure in fewer than one run",
         "would make about ten times as many", "never lost, duplicated or reordered", "'datagrams loss=10% duplicate")
     shell(project, "echo 'datagrams loss=1% reorder=1% duplicate=0%' >> c.scn && sed -i /query/d c.scn")
     has(shell(project, "zksim guard . --only scenarios --cpu 200ms || true"), "were never duplicated; to try")
