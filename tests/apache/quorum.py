@@ -12,6 +12,7 @@ import argparse
 import glob
 import logging
 import os
+import pathlib
 import random
 import re
 import shutil
@@ -49,6 +50,7 @@ class Foreign:
         os.makedirs(self.folder)
         with open(os.path.join(self.folder, "myid"), "w", encoding="ascii") as myid:
             myid.write("%d\n" % number)
+        self.log_path = pathlib.Path(self.folder, "zookeeper-%d.log" % number)
         self.config = os.path.join(self.folder, "zoo.cfg")
         with open(self.config, "w", encoding="ascii") as config:
             config.write("tickTime=%d\ninitLimit=10\nsyncLimit=5\ndataDir=%s\nmaxClientCnxns=0\nsnapCount=500\nadmin.enableServer=false\n"
@@ -62,10 +64,16 @@ class Foreign:
         logging_path = os.path.join(self.folder, "log4j.properties")
         with open(logging_path, "w", encoding="ascii") as settings:
             settings.write(LOGGING.format(directory=self.folder, server=self.number))
+            settings.write("log4j.logger.org.apache.zookeeper.server.DataTree=INFO\n")
+        self.log_path.touch()
+        self.log_start = self.log_path.stat().st_size
         with open(os.path.join(self.folder, "server.log"), "ab") as log:
             self.process = start_server(["java", "-Xmx256m", "-Dzookeeper.extendedTypesEnabled=true", "-Dlog4j.configuration=file:" + logging_path,
                                          "-cp", CLASS_PATH + LOGGERS, "org.apache.zookeeper.server.quorum.QuorumPeerMain", self.config],
                                         self.port, stdout=log, stderr=log)
+
+    def log_since_start(self):
+        return self.log_path.read_bytes()[self.log_start:].decode(errors="replace")
 
     def kill(self):
         self.process.kill()
@@ -304,16 +312,22 @@ def compare_trees(ensemble):
     return len(trees[0]), problems[:10]
 
 
+def wrong_snapshot_digests(log):
+    """How often Apache's server has loaded a snapshot of its own with a wrong digest, which is `fuzzy-digest`."""
+    loaded = {int(zxid, 16) for zxid in re.findall(r"The digest in the snapshot .* zxid as 0x(\w+)", log)}
+    return sum(int(zxid) in loaded for zxid in re.findall(r"Digests are not matching.* Value:(\d+)", log))
+
+
 def digest_problems(ensemble):
     """Apache's servers compare the digest of their tree with the one that a simulated leader sends."""
     problems = []
-    for number in ensemble.foreign:
+    for number, server in ensemble.foreign.items():
         count = re.search(r"^zk_digest_mismatches_count\s+(\d+)", word(int(ensemble.ports[number - 1].split(":")[1]), "mntr"), re.M)
-        if count is None or count.group(1) != "0":
+        log = server.log_since_start()
+        # Such a snapshot differs from its own digest, and perhaps from that of the same transaction in the log.
+        if count is None or int(count.group(1)) > 2 * wrong_snapshot_digests(log):
             problems.append("server %d: zk_digest_mismatches_count is %s" % (number, count and count.group(1)))
-            # The log tells a wrong digest of a transaction from Apache's bug `fuzzy-digest`, which concerns snapshots.
-            with open(os.path.join(ensemble.foreign[number].folder, "zookeeper-%d.log" % number), encoding="utf-8") as log:
-                problems += [line.rstrip() for line in log if "digest" in line.lower()][-10:]
+            problems += [line for line in log.splitlines() if "digest" in line.lower()][-10:]
     return problems
 
 
