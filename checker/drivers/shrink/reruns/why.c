@@ -56,8 +56,8 @@ struct sampling {
     GArray *points;   /* takes the results */
 };
 
-/* Where a copy parts from the run. */
-struct parting {
+/* From that time on, a copy of the run draws from another seed. */
+struct reseeding {
     int64_t at_ns;
     uint64_t seed;
 };
@@ -72,15 +72,15 @@ static void sample_at(const struct sampling *sampling, struct worker_pool *pool,
     why->outcome.asked += sampling->samples;
     for (uint64_t started = 0; point.samples < sampling->samples && !has_lost_copy(why);) {
         for (; started < sampling->samples && pool_has_room(pool); started++) {
-            const struct parting parting = {at_ns, seed_of(why, at_ns, first + started)};
+            const struct reseeding reseeding = {at_ns, seed_of(why, at_ns, first + started)};
             if (simulation == NULL) {
-                pool_ask(pool, &parting, sizeof parting);
+                pool_ask(pool, &reseeding, sizeof reseeding);
                 continue;
             }
             struct child *copy = child_fork(&(struct child_options){0});
             if (copy == NULL) {
                 why->is_copy = true;
-                simulation_reseed(simulation, parting.seed);
+                simulation_reseed(simulation, reseeding.seed);
                 return;
             }
             pool_add(pool, copy, NULL, 0);
@@ -122,21 +122,21 @@ static void add_answer(GString *answer, const struct why *why, const struct reco
     g_string_append_c(answer, !is_violated && has_other_harm(finding, record) ? 1 : 0);
 }
 
-static void part(void *self, struct simulation *simulation, int64_t at_ns)
+static void reseed(void *self, struct simulation *simulation, int64_t at_ns)
 {
     (void)at_ns;
-    simulation_reseed(simulation, ((const struct parting *)self)->seed);
+    simulation_reseed(simulation, ((const struct reseeding *)self)->seed);
 }
 
 /* A fork would have to start a program again and repeat its inputs.  A worker keeps the program's process. */
-static void repeat_and_part(void *self, const void *question, GString *answer)
+static void repeat_and_reseed(void *self, const void *question, GString *answer)
 {
     const struct why *why = self;
-    struct parting parting = *(const struct parting *)question;
+    struct reseeding reseeding = *(const struct reseeding *)question;
     struct simulation_options options = run_simulation_options(why->options, why->seed, RECORD_OPS);
-    options.pause = part;
-    options.pause_self = &parting;
-    options.pauses_ns = &parting.at_ns;
+    options.pause = reseed;
+    options.pause_self = &reseeding;
+    options.pauses_ns = &reseeding.at_ns;
     options.pause_count = 1;
     GError *error = NULL;
     g_autoptr(owned_record) record = judged_rerun(why->scenario, &options, &error);
@@ -179,7 +179,7 @@ static bool sample(struct sampling *sampling, GError **error)
     if (exec_has_programs(why->scenario->plugins.program) ||
         apache_servers_asked(why->scenario, &why->options->settings)) {
         struct worker_pool *pool = pool_new(&(struct pool_options){
-            .jobs = why->jobs, .work = repeat_and_part, .self = why, .workers_last = true, .is_unordered = true});
+            .jobs = why->jobs, .work = repeat_and_reseed, .self = why, .workers_last = true, .is_unordered = true});
         for (size_t i = 0; i < sampling->count && !has_lost_copy(why); i++) {
             sample_at(sampling, pool, NULL, sampling->times_ns[i]);
         }
