@@ -283,6 +283,7 @@ curator: setup-java
 
 .PHONY: check-playground check-report
 check-playground: playground setup-browser
+	@$(SUBMAKE) all
 	@tests/pages/playground.py $(B)/zksim build/pages
 check-report: setup-browser
 	@$(SUBMAKE) all
