@@ -35,17 +35,20 @@ $(P)/pcre2/%.o: $(P)/sources/ready
 	    -c $(P)/sources/pcre2/src/pcre2_$*.c -o $@
 
 # ---- the module ----
-# The linker takes what it needs from all folders but these.  platform/ stands for them (sim/base/host/part.h).
-WASM_LEFT_OUT := $(addprefix sim/,base/host live plugin/apache plugin/c plugin/exec plugin/remote run/installed) \
-	sim/scenario/deployment $(addprefix checker/,drivers/labs explore black_box/formats) \
-	$(addprefix checker/drivers/campaign/,assess compare drawn explore guard merge try) plots/gnuplot plots/labs
-# Within the others, a file that names one of these needs the machine or SQLite, and cannot be compiled here.
-NOT_IN_WASI := <(dlfcn|link|signal|sys/mman|sys/wait|gio/gio|sqlite3)\.h>|"sim/store/store_
-NOT_IN_WASI := $(NOT_IN_WASI)|realpath[^ a-z_]|__builtin_return_address
-WASM_SHARED := $(shell grep -LE '$(NOT_IN_WASI)' \
-	$(filter-out $(WASM_LEFT_OUT:=/%),$(PROTOCOL) $(SIM) $(CHECKER) $(PLOTS)) < /dev/null)
+# platform/ stands for the machine, and has empty tables for the parts that need one (sim/base/host/part.h).
 WASM_OWN := $(call sources,$(PLAYGROUND),answer_line installed_only module searches platform/*) sim/cmd/debug/what_if.c
+WASM_SOURCES := $(file < $(P)/reached.txt)
 wasm_objects = $(1:%.c=$(P)/%.o)
+
+# Of the other sources, the module has those that its own reach.  A native link finds them, since the rest cannot be
+# compiled to WebAssembly.  Where two files define a symbol, the first one counts.
+$(B)/$(PLAYGROUND)/platform/host.o: private CFLAGS += -DZKSIM_VERSION='""'
+$(P)/reached.txt: $(call objects,$(WASM_OWN) $(PROTOCOL) $(SIM) $(CHECKER) $(PLOTS))
+	@mkdir -p $(@D)
+	$(PROGRESS)
+	$(CC) $(LINK) -Wl,--gc-sections,--allow-multiple-definition,--unresolved-symbols=ignore-all $^ -o $(P)/reached
+	nm -A -P -g --defined-only $(P)/reached $^ | awk '$$1 == "$(P)/reached:" { is_kept[$$2] = 1; next } \
+	    is_kept[$$2] { is_kept[$$2] = 0; print $$1 }' | uniq | sed 's|^$(B)/||; s|o:$$|c|' > $@
 
 # Sizes and pointers have 32 bits here, so cutting 64 bits without a cast is an error.
 $(P)/%.o: %.c | $(P)/sources/ready
@@ -53,15 +56,16 @@ $(P)/%.o: %.c | $(P)/sources/ready
 	$(PROGRESS)
 	$(CCACHE) $(WASM_CC) $(WASM_FLAGS) -std=c11 -fsigned-char -ffp-contract=off -Os -Wall -Werror=shorten-64-to-32 \
 	    -Werror=format -Werror=implicit-function-declaration -I$(PLAYGROUND)/include -I. $(GLIB_API) $(WASM_GLIB) \
-	    $(WASM_DEFINES) -MMD -MP -c $< -o $@
+	    $(WASM_DEFINES) -MMD -MP -c $< -o $@ || \
+	    { echo "The playground reaches $<: see sim/base/host/part.h, or in an old clone run make clean" >&2; exit 1; }
 $(P)/$(PLAYGROUND)/platform/host.o: WASM_DEFINES = -DZKSIM_VERSION='"$(VERSION)"'
 $(P)/$(PLAYGROUND)/platform/host.o: build/version
 $(P)/plots/page/page_frame.o: $(wildcard plots/page/*.js plots/page/*.css)
 $(P)/checker/policy_file.o: protocol/accepted-policies.txt
 $(P)/plots/page/page_frame.o $(P)/checker/policy_file.o: private export CCACHE_DISABLE := 1
--include $(patsubst %.c,$(P)/%.d,$(WASM_SHARED) $(WASM_OWN))
+-include $(patsubst %.c,$(P)/%.d,$(WASM_SOURCES))
 
-$(P)/linked.wasm: $(call wasm_objects,$(WASM_OWN) $(WASM_SHARED)) $(WASM_LIBRARIES)
+$(P)/linked.wasm: $(call wasm_objects,$(WASM_SOURCES)) $(WASM_LIBRARIES)
 	$(PROGRESS)
 	clang --target=wasm32-wasi $^ -lwasi-emulated-signal -lwasi-emulated-process-clocks -o $@ \
 	    -Wl,--fatal-warnings,--error-limit=0,--stack-first,-z,stack-size=8388608,--max-memory=1073741824
@@ -89,5 +93,6 @@ $(P)/index.html: $(P)/zksim.wasm $(P)/contents.json plots/page/page.css $(shell 
 setup-playground:
 	@$(SETUP) $(BUILD_PACKAGES) $(PLAYGROUND_PACKAGES)
 playground: setup-playground
+	@$(SUBMAKE) $(P)/reached.txt
 	@$(SUBMAKE) $(P)/index.html
 	@echo "Open $(P)/index.html in a browser."
