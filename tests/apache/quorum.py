@@ -313,9 +313,11 @@ def compare_trees(ensemble):
 
 
 def wrong_snapshot_digests(log):
-    """How often Apache's server has loaded a snapshot of its own with a wrong digest, which is `fuzzy-digest`."""
+    """How many mismatches Apache's server has counted at the zxid of its own snapshot's digest: `fuzzy-digest`."""
     loaded = {int(zxid, 16) for zxid in re.findall(r"The digest in the snapshot .* zxid as 0x(\w+)", log)}
-    return sum(int(zxid) in loaded for zxid in re.findall(r"Digests are not matching.* Value:(\d+)", log))
+    # The server may count it a second time, when it checks that transaction of its log.
+    patterns = r"Digests are not matching.* Value:(\d+)", r"First digest mismatch on txn: -?\d+,-?\d+,(\d+)"
+    return sum(int(zxid) in loaded for pattern in patterns for zxid in re.findall(pattern, log))
 
 
 def digest_problems(ensemble):
@@ -324,8 +326,7 @@ def digest_problems(ensemble):
     for number, server in ensemble.foreign.items():
         count = re.search(r"^zk_digest_mismatches_count\s+(\d+)", word(int(ensemble.ports[number - 1].split(":")[1]), "mntr"), re.M)
         log = server.log_since_start()
-        # Such a snapshot differs from its own digest, and perhaps from that of the same transaction in the log.
-        if count is None or int(count.group(1)) > 2 * wrong_snapshot_digests(log):
+        if count is None or int(count.group(1)) > wrong_snapshot_digests(log):
             problems.append("server %d: zk_digest_mismatches_count is %s" % (number, count and count.group(1)))
             problems += [line for line in log.splitlines() if "digest" in line.lower()][-10:]
     return problems
