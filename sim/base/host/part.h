@@ -3,7 +3,7 @@
  * The linker gives every program the tables of sim/run/installed/parts.c, except the playground, where they are NULL.
  * So code that the playground also runs calls `SQL->query_prepare()`, which refuses the run there.  Code that every run
  * reaches must first test the table for NULL.  A direct call would draw the part into the playground's build, where it
- * does not compile.
+ * may not compile.
  */
 #ifndef SIM_BASE_HOST_PART_H
 #define SIM_BASE_HOST_PART_H

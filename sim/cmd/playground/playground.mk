@@ -40,15 +40,16 @@ WASM_OWN := $(call sources,$(PLAYGROUND),answer_line installed_only module searc
 WASM_SOURCES := $(file < $(P)/reached.txt)
 wasm_objects = $(1:%.c=$(P)/%.o)
 
-# Of the other sources, the module has those that its own reach.  A native link finds them, since the rest cannot be
-# compiled to WebAssembly.  Where two files define a symbol, the first one counts.
+# The module also gets each source that WASM_OWN reaches.  A native link finds those, because many of the others cannot
+# be compiled to WebAssembly.  Where two files define a symbol, the first one counts.
 $(B)/$(PLAYGROUND)/platform/host.o: private CFLAGS += -DZKSIM_VERSION='""'
 $(P)/reached.txt: $(call objects,$(WASM_OWN) $(PROTOCOL) $(SIM) $(CHECKER) $(PLOTS))
 	@mkdir -p $(@D)
 	$(PROGRESS)
 	$(CC) $(LINK) -Wl,--gc-sections,--allow-multiple-definition,--unresolved-symbols=ignore-all $^ -o $(P)/reached
 	nm -A -P -g --defined-only $(P)/reached $^ | awk '$$1 == "$(P)/reached:" { is_kept[$$2] = 1; next } \
-	    is_kept[$$2] { is_kept[$$2] = 0; print $$1 }' | uniq | sed 's|^$(B)/||; s|o:$$|c|' > $@
+	    is_kept[$$2] { is_kept[$$2] = 0; print $$1 }' | uniq | sed 's|^$(B)/||; s|o:$$|c|' > $@.part
+	test -s $@.part && mv $@.part $@
 
 # Sizes and pointers have 32 bits here, so cutting 64 bits without a cast is an error.
 $(P)/%.o: %.c | $(P)/sources/ready
@@ -57,7 +58,8 @@ $(P)/%.o: %.c | $(P)/sources/ready
 	$(CCACHE) $(WASM_CC) $(WASM_FLAGS) -std=c11 -fsigned-char -ffp-contract=off -Os -Wall -Werror=shorten-64-to-32 \
 	    -Werror=format -Werror=implicit-function-declaration -I$(PLAYGROUND)/include -I. $(GLIB_API) $(WASM_GLIB) \
 	    $(WASM_DEFINES) -MMD -MP -c $< -o $@ || \
-	    { echo "The playground reaches $<: see sim/base/host/part.h, or in an old clone run make clean" >&2; exit 1; }
+	    { echo "If $< needs the machine, call it through a table (sim/base/host/part.h)." \
+	        "If the objects in $(B) are older than the Makefile, remove them." >&2; exit 1; }
 $(P)/$(PLAYGROUND)/platform/host.o: WASM_DEFINES = -DZKSIM_VERSION='"$(VERSION)"'
 $(P)/$(PLAYGROUND)/platform/host.o: build/version
 $(P)/plots/page/page_frame.o: $(wildcard plots/page/*.js plots/page/*.css)
@@ -92,7 +94,8 @@ $(P)/index.html: $(P)/zksim.wasm $(P)/contents.json plots/page/page.css $(shell 
 .PHONY: playground setup-playground
 setup-playground:
 	@$(SETUP) $(BUILD_PACKAGES) $(PLAYGROUND_PACKAGES)
+# make reads the list of sources when it starts, so that comes first.  A sanitizer's objects would all count as reached.
 playground: setup-playground
-	@$(SUBMAKE) $(P)/reached.txt
-	@$(SUBMAKE) $(P)/index.html
+	@$(SUBMAKE) MODE=release $(P)/reached.txt
+	@$(SUBMAKE) MODE=release $(P)/index.html
 	@echo "Open $(P)/index.html in a browser."
