@@ -113,7 +113,7 @@ struct node_work {
 struct hearsay {
     int64_t round;               /* in which it looks for a leader; 0: it does not */
     int64_t leader, epoch, zxid; /* the vote of those who last told it whom they follow */
-    uint64_t tellers;            /* who did so since it last asked; bit k is server k */
+    uint64_t senders;            /* who did so since it last asked; bit k is server k */
 };
 
 /* Of a server's tree and files (world_disks.c). */

@@ -19,7 +19,7 @@ static void hear_settled(struct hearsay *hearsay, server_id_t sender, const stru
     if (vote->leader != hearsay->leader || vote->peer_epoch != hearsay->epoch || vote->zxid != hearsay->zxid) {
         *hearsay = (struct hearsay){hearsay->round, vote->leader, vote->peer_epoch, vote->zxid, 0};
     }
-    hearsay->tellers |= bit_of(sender);
+    hearsay->senders |= bit_of(sender);
 }
 
 bool world_hear_vote(struct world *world, uint32_t node, uint32_t sender, struct bytes message)
@@ -37,7 +37,7 @@ bool world_hear_vote(struct world *world, uint32_t node, uint32_t sender, struct
         vote.leader = world_server_number(world, vote.leader);
         hear_settled(hearsay, world->nodes[sender].server, &vote);
     } else {
-        hearsay->tellers = 0; /* this may end its wait for a better vote, during which it ignored worse ones */
+        hearsay->senders = 0; /* this may end its wait for a better vote, during which it ignored worse ones */
     }
     return !world->nodes[node].is_observer && vote.state == SERVER_LOOKING && vote.election_epoch < hearsay->round;
 }
@@ -62,11 +62,11 @@ void world_note_election(struct world *world, uint32_t node, const struct observ
         *hearsay = (struct hearsay){0};
     } else if (observation->type == OBSERVE_LOOKING) {
         uint64_t leader = bit_of(hearsay->leader);
-        if ((hearsay->tellers & leader) != 0 && hearsay->tellers != leader) {
+        if ((hearsay->senders & leader) != 0 && hearsay->senders != leader) {
             world_observe(
                 world, node,
                 &(struct observation){OBSERVE_UNCONVINCED, .unconvinced = {.leader = hearsay->leader,
-                                                                           .servers = (int64_t)hearsay->tellers}});
+                                                                           .servers = (int64_t)hearsay->senders}});
         }
         *hearsay = (struct hearsay){.round = observation->looking.round};
     }

@@ -12,10 +12,10 @@ void ahead_make(struct ahead *ahead, const struct part *part, const struct walk 
     if (part->model->model->leads_to == NULL) {
         return;
     }
-    ahead->next_teller = budget_array(budget, walk->step_count + 1, sizeof *ahead->next_teller);
+    ahead->next_observation = budget_array(budget, walk->step_count + 1, sizeof *ahead->next_observation);
     ahead->writes = budget_array(budget, part->count + 1, sizeof *ahead->writes);
     ahead->until = budget_array(budget, part->count + 1, sizeof *ahead->until);
-    if (ahead->next_teller == NULL || ahead->writes == NULL || ahead->until == NULL) {
+    if (ahead->next_observation == NULL || ahead->writes == NULL || ahead->until == NULL) {
         ahead_free(ahead, part, walk);
         return;
     }
@@ -23,12 +23,12 @@ void ahead_make(struct ahead *ahead, const struct part *part, const struct walk 
         bool is_write = model_role(part->model, part_operation(part, i)) == ROLE_WRITE;
         ahead->writes[i + 1] = ahead->writes[i] + is_write;
     }
-    ahead->next_teller[walk->step_count] = walk->step_count;
+    ahead->next_observation[walk->step_count] = walk->step_count;
     for (uint32_t step = walk->step_count; step-- > 0;) {
         uint32_t returning = walk->steps[step].returning;
-        bool is_teller = tells(part, returning);
-        ahead->next_teller[step] = is_teller ? step : ahead->next_teller[step + 1];
-        ahead->until[returning] = is_teller ? ahead->writes[walk->steps[step].invoked] + 1 : 0;
+        bool observes = tells(part, returning);
+        ahead->next_observation[step] = observes ? step : ahead->next_observation[step + 1];
+        ahead->until[returning] = observes ? ahead->writes[walk->steps[step].invoked] + 1 : 0;
     }
 }
 
@@ -36,7 +36,7 @@ void ahead_free(struct ahead *ahead, const struct part *part, const struct walk 
 {
     struct budget *budget = part->history->budget;
     size_t steps = (size_t)walk->step_count + 1, operations = (size_t)part->count + 1;
-    budget_free(budget, ahead->next_teller, steps, sizeof *ahead->next_teller);
+    budget_free(budget, ahead->next_observation, steps, sizeof *ahead->next_observation);
     budget_free(budget, ahead->writes, operations, sizeof *ahead->writes);
     budget_free(budget, ahead->until, operations, sizeof *ahead->until);
     *ahead = (struct ahead){0};

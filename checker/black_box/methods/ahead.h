@@ -11,8 +11,8 @@
 #include "checker/black_box/methods/walk.h"
 
 struct ahead {
-    uint32_t *
-        next_teller; /* by step: the first one from there on at which an operation returns that tells of the state; walk->step_count */
+    /* By step: the first one from there on at which an operation returns that tells of the state, or step_count. */
+    uint32_t *next_observation;
     uint32_t *writes; /* by operation: how many of those before it are ROLE_WRITE */
     uint32_t *until;  /* by operation that tells: how many are invoked before it returns, plus 1; 0: it does not tell */
 };

@@ -42,7 +42,7 @@ static bool can_be_seen(struct order_search *search, const struct point *point, 
 static bool is_hopeless(const struct order_search *search, const struct point *point, value_t state, uint32_t placed)
 {
     const struct ahead *ahead = &search->ahead;
-    if (ahead->next_teller == NULL) {
+    if (ahead->next_observation == NULL) {
         return false;
     }
     for (size_t word = 0; word < search->width; word++) {
@@ -58,9 +58,9 @@ static bool is_hopeless(const struct order_search *search, const struct point *p
             }
         }
     }
-    uint32_t step = ahead->next_teller[point->step];
+    uint32_t step = ahead->next_observation[point->step];
     while (step < search->walk.step_count && search->walk.steps[step].returning < search->invoked) {
-        step = ahead->next_teller[step + 1];
+        step = ahead->next_observation[step + 1];
     }
     return step < search->walk.step_count &&
            ahead_is_in_vain(ahead, search->part, search->invoked, state, search->walk.steps[step].returning);

@@ -1,3 +1,4 @@
+/* How an assessment classifies its runs, and that its rows do not depend on the number of jobs. */
 #include "checker/drivers/campaign/assess/assessment.h"
 #include "sim/base/host/scratch.h"
 #include "tests/support/test.h"

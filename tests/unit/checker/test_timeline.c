@@ -1,3 +1,4 @@
+/* The timeline says who was up, cut off or leading under each kind of fault. */
 #include "checker/timeline/clock_errors.h"
 #include "checker/timeline/restarts.h"
 #include "checker/timeline/timeline.h"

@@ -1,3 +1,4 @@
+/* The memory of a node: its blocks, their addresses and its copies. */
 #include <stdlib.h>
 #include <string.h>
 
