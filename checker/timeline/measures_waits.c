@@ -56,8 +56,10 @@ static void note_wait(struct measuring *self, struct unanswered *before, struct 
                                              : wait.is_write ? MEASURE_WRITE_MAX
                                                              : MEASURE_READ_MAX];
     if (period_has(self->period, wait.from_ns) && !((double)(wait.until_ns - from_ns) <= longest->value)) {
-        *longest =
-            (struct measurement){.value = (double)(wait.until_ns - from_ns), .operation = wait.operation, .node = -1};
+        *longest = (struct measurement){.value = (double)(wait.until_ns - from_ns),
+                                        .operation = wait.operation,
+                                        .node = wait.client,
+                                        .from_ns = from_ns};
     }
     if (wait.is_answered) {
         *before = (struct unanswered){0};

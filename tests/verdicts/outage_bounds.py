@@ -3,6 +3,7 @@
 
 The runs are drawn: the kind of client, how often it asks, when it starts or restarts, and the outage's kind, place and length.
 """
+import json
 import random
 import re
 import subprocess
@@ -122,6 +123,38 @@ def test_medians():
     for clients in (workload, script):
         found, story = results([clients(random.Random(2)), "at 9s crash servers"], measures)
         check("met" not in found.values(), story)
+
+
+def finding_of(lines, measure):
+    """Returns the finding of a bound of one second."""
+    (HERE / "wait.scn").write_text(f"clients 2\nworkload register rate=5/s\n{lines}\nrun for 30s\n"
+                                   f"expect {measure} < 1s\n")
+    done = subprocess.run([ZKSIM, "run", HERE / "wait.scn", "--format=json"], capture_output=True, check=False)
+    finding, = (row["finding"] for row in json.loads(done.stdout)["rules"] if "finding" in row)
+    return finding
+
+
+def test_an_outage_cites_no_request_of_a_client_that_had_crashed():
+    for measure in "write-outage", "longest-outage":
+        finding = finding_of("at 3s isolate client 1\nat 5s crash client 1\nat 15s pause servers for 3s", measure)
+        check({item["node"] for item in finding["evidence"]} == {"client-2"}, finding)
+
+
+def test_the_evidence_is_the_longest_wait():
+    """That wait may be of a call that was never sent, or end with its client."""
+    for lines, last_ns in (("at 5887ms isolate client 1", 30 * 10**9),
+                           ("at 3s isolate client 1\nat 15s crash client 1", 15 * 10**9),
+                           ("at 3s pause servers\nat 7s crash clients", 7 * 10**9),
+                           ("at 3s pause servers for 3s", 7 * 10**9)):
+        for measure in "write-latency-max", "read-latency-max":
+            finding = finding_of(lines, measure)
+            phases = [item for item in finding["evidence"] if item["part"] == "phase"]
+            check(phases, (lines, finding))
+            from_ns, until_ns = phases[0]["time_ns"], phases[-1]["until_ns"]
+            length_ns = float(finding["seen"][0].split()[0]) * 1e9
+            brief_ns = length_ns / 500  # such phases are left out
+            check(abs(until_ns - from_ns - length_ns) < brief_ns, (lines, finding))
+            check(until_ns <= finding["harm_ns"] <= min(until_ns + brief_ns, last_ns), (lines, finding))
 
 
 run_tests(globals())

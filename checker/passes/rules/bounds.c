@@ -210,7 +210,7 @@ static int64_t request_in(const struct record *record, const struct measurement 
 {
     for (guint i = 0; i < record->operations->len; i++) {
         const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
-        if (row->parent == 0 && row->returned_ns > outage->from_ns && row->invoked_ns < outage->until_ns &&
+        if (row->parent == 0 && row->invoked_ns < outage->until_ns && request_end_ns(record, row) > outage->from_ns &&
             (!is_of_writes || operation_is_write(row))) {
             return i;
         }
@@ -264,9 +264,14 @@ static void cite(struct finding *finding, const struct expected *expected, const
         struct outage outage;
         outage_within(record, is_of_writes, expected->period, &outage);
         finding->trait = is_excess && outage.has_ended ? "the outage ends" : NULL;
+    } else if (measure >= MEASURE_WRITE_MAX && measure <= MEASURE_MAX) {
+        if (is_excess) {
+            wait_cite(finding, false, measured->node,
+                      (struct period){measured->from_ns, measured->from_ns + (int64_t)measured->value});
+        }
     } else if (operation >= 0 && is_excess && measure_info(measure)->unit == MEASURE_IS_TIME) {
         const struct operation_row *row = &g_array_index(record->operations, struct operation_row, operation);
-        int64_t end_ns = MIN(row->returned_ns, record->run.simulated_ns);
+        int64_t end_ns = request_end_ns(record, row);
         wait_cite(finding, false, row->client, (struct period){MAX(end_ns - (int64_t)measured->value, 0), end_ns});
     } else if (measured->node >= 0) {
         finding_moment(finding, measured->node, measured->from_ns, "%s",
