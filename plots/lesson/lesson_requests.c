@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "checker/history/history.h"
+#include "checker/history/requests.h"
 #include "checker/passes/rules/stale_reads.h"
 #include "checker/subjects/lives.h"
 #include "checker/timeline/outage_cause.h"
@@ -199,8 +200,9 @@ static const char *words_of_dependence(const struct told_request *request)
         return " A sync has to reach the leader.";
     }
     for (const struct operation_row *earlier = call; earlier-- > first;) {
-        if (earlier->client == call->client && earlier->returned_ns > call->invoked_ns && earlier->parent == 0 &&
-            !operation_is_answered(earlier) && (earlier->opcode == OP_SYNC || opcode_is_update(earlier->opcode))) {
+        if (earlier->client == call->client && earlier->parent == 0 && !operation_is_answered(earlier) &&
+            (earlier->opcode == OP_SYNC || opcode_is_update(earlier->opcode)) &&
+            request_end_ns(request->builder->record, earlier) > call->invoked_ns) {
             return earlier->opcode == OP_SYNC ? " The read has to wait behind the sync."
                                               : " The read has to wait behind the client's write.";
         }

@@ -57,6 +57,13 @@ def test_a_read_fails_with_its_server():
     in_order(lesson, "client-1 gets no answer to a read of /x: its server, server-1, has crashed")
 
 
+def test_a_read_waits_for_no_write_from_before_a_restart(folder):
+    lesson = told(folder, "clients 1\nscript client 1: at 3s create /x 1, at 12s get /x\nat 2.9s pause servers for 2s\n"
+                          "at 4s crash client 1 for 2s\nat 11.9s pause servers\nrun for 15s\n")
+    in_order(lesson, "client-1 starts again", "client-1 gets no answer to a read of /x")
+    check("has to wait behind" not in story(lesson), story(lesson))
+
+
 def test_two_leaders_are_told(folder):
     lesson = told(folder, "servers 5\nclients 1\nscript client 1 at 5: at 6s create /x 2\n"
                           "at 5s partition 4 5 | 1 2 3 for 30s\nrun for 45s\n")

@@ -119,4 +119,10 @@ if is_slow; then
     expect 0 'quorum-available' "$zksim" why "$scratch/found.scn" --seed "$seed"
 fi
 
+# A request that may have been too long excuses nothing once its client has restarted.
+scenario crowded 'servers 1' 'clients 2' 'set clientsPerAddress 2' 'set maxClientCnxns 1' 'at 0s crash client 1 for 4s' \
+    'script client 1: get /' 'script client 2: at 2.1s create /longer-than-any-other' 'at 2s pause servers for 1s' \
+    'at 2.5s crash client 2 for 5s' 'run for 60s'
+expect 0 violated verdict "$scratch/crowded.scn"
+
 conclude quorum

@@ -5,6 +5,7 @@
  * Apache's client stays there.
  */
 #include "checker/history/explain.h"
+#include "checker/history/requests.h"
 #include "checker/passes/servers/quorum.h"
 #include "protocol/client/client.h"
 #include "protocol/wire/op.h"
@@ -152,7 +153,7 @@ static bool has_asked_too_much(const struct history *history, int32_t node, int6
 {
     for (guint i = 0; i < history->too_long->len; i++) {
         const struct operation_row *row = operation_at(history, g_array_index(history->too_long, guint, i));
-        if (row->client == node && row->returned_ns >= from_ns && row->invoked_ns <= until_ns) {
+        if (row->client == node && row->invoked_ns <= until_ns && request_end_ns(history->record, row) >= from_ns) {
             return true;
         }
     }
