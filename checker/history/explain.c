@@ -148,7 +148,7 @@ static void explain_outcome(GString *story, struct finding *finding, const struc
 {
     switch (operation->outcome) {
     case OUTCOME_PENDING:
-        g_string_append(story, "no answer yet");
+        g_string_append(story, operation_is_abandoned(finding->record, operation) ? "no answer" : "no answer yet");
         return;
     case OUTCOME_INDETERMINATE:
         g_string_append(story, "connection lost, outcome unknown");

@@ -1,6 +1,7 @@
 /* What every node believes at any instant: its role, how far its log and its state are, whom it is connected to, what it waits for. */
 #include <string.h>
 
+#include "checker/history/requests.h"
 #include "checker/timeline/timeline.h"
 #include "plots/diagram/diagram.h"
 #include "plots/page/page_data.h"
@@ -439,7 +440,8 @@ static void tell_calls(struct builder *builder)
         if (row->parent == 0) {
             char *name = record_word(record, WORD_OPERATION, row->opcode);
             char *path = record_copy(record, row->path);
-            add_span(builder, row->client, PAGE_FIELD_WAITS, row->invoked_ns, row->returned_ns,
+            int64_t until_ns = operation_is_abandoned(record, row) ? request_end_ns(record, row) : row->returned_ns;
+            add_span(builder, row->client, PAGE_FIELD_WAITS, row->invoked_ns, until_ns,
                      page_text_printf(builder->data, "%s%s%s", name, *path == '\0' ? "" : " ", path));
             g_free(path);
             g_free(name);

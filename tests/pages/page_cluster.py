@@ -11,7 +11,7 @@ sys.path.append(os.path.join(os.path.dirname(__file__), "../support"))
 from harness import TOP, ZKSIM, check, run_tests
 
 MESSAGE, NOTE = 0, 1
-LOOK, ROLE, EPOCH = 0, 1, 2
+LOOK, ROLE, EPOCH, WAITS = 0, 1, 2, 8
 PROTOCOL = r"""
 #include <stdio.h>
 #include <zksim.h>
@@ -80,6 +80,15 @@ def test_values(folder):
     seen = [[data.texts[text] for _, of, _, text in data.timed("values", 4) if of == node] for node in (0, 1)]
     check(seen[0] == ["no x", 'x = "10"', "no x", 'x = "12"', "no x"], seen)
     check(seen[1] == ["no x", 'x = "10"', 'x = "11"', 'x = "12"', "no x"], seen)
+
+
+def test_a_crash_ends_what_a_client_waits_for(folder):
+    path = os.path.join(folder, "waits.scn")
+    with open(path, "w", encoding="utf-8") as file:
+        file.write("clients 1\nscript client 1: at 3s get /\nat 2s pause servers\nat 4s crash client 1\nrun for 9s\n")
+    spans = Data(folder, "run", path, "--report").timed("spans", 5)
+    waits = [(start, length) for start, length, _, field, _ in spans if field == WAITS]
+    check(waits == [(3_000_000, 1_000_000)], waits)
 
 
 def test_flights(folder):

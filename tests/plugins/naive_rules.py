@@ -174,4 +174,26 @@ def test_an_outage_at_other_nodes_does_not_hold() -> None:
         check("within 3s not checked" in said and "asked too seldom" in said, said)
 
 
+def test_a_crash_during_a_request_is_no_long_wait() -> None:
+    Path("one.py").write_text("""import zksim
+class Head(zksim.Node):
+    def request_put(self, request):
+        self.request = request
+        zksim.arm("done", 500)
+    def timer_done(self):
+        zksim.answer(self.request, "")
+class Tail(zksim.Node):
+    def request_put(self, request):
+        zksim.answer(request, result=zksim.FAILED)
+""", encoding="utf-8")
+    Path("one.scn").write_text("protocol one.py\nnodes 1 head\nnodes 1 tail\nask head every 10s: put\n"
+                               "ask tail every 1s: put\nalways some requests succeed within 3s\nrun for 60s\n"
+                               "at 31230ms crash head\n", encoding="utf-8")
+    sh("zksim run one.scn --history one.db", 0, 1)
+    check(sql("one.db", "SELECT 1 FROM v_operations WHERE returned_ms IS NULL AND invoked_ms BETWEEN 30000 AND 31230"),
+          "the crash has hit no request")
+    verdicts = sql("one.db", "SELECT verdict FROM v_rules WHERE rule LIKE 'always some%'")
+    check(verdicts and verdicts != [("violated",)], verdicts)
+
+
 run_tests(globals(), own_folder)

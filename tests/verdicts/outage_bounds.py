@@ -135,9 +135,15 @@ def finding_of(lines, measure):
 
 
 def test_an_outage_cites_no_request_of_a_client_that_had_crashed():
-    for measure in "write-outage", "longest-outage":
+    for measure in "write-outage", "longest-outage", "total-outage":
         finding = finding_of("at 3s isolate client 1\nat 5s crash client 1\nat 15s pause servers for 3s", measure)
         check({item["node"] for item in finding["evidence"]} == {"client-2"}, finding)
+        check(len(set(map(str, finding["evidence"]))) == len(finding["evidence"]), finding)
+
+
+def test_no_answer_is_awaited_after_a_crash():
+    finding = finding_of("at 3s pause servers\nat 7s crash clients", "write-latency-max")
+    check("no answer" in str(finding) and "no answer yet" not in str(finding), finding)
 
 
 def test_the_evidence_is_the_longest_wait():

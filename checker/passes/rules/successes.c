@@ -74,7 +74,7 @@ static void list_successes(struct judging *judging)
         if (counts(judging, row)) {
             judging->is_stuck[row->client] =
                 row->returned_ns == RECORD_NEVER &&
-                judging->history->record->run.simulated_ns - row->invoked_ns > judging->rule->within_ns;
+                request_end_ns(judging->history->record, row) - row->invoked_ns > judging->rule->within_ns;
         }
     }
     for (guint i = 0; i < OPERATIONS_MAX; i++) {

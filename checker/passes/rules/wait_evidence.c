@@ -90,7 +90,11 @@ static void cite_end(struct finding *finding, int32_t client, struct period peri
         const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
         if (row->parent == 0 && row->returned_ns == period.until_ns && operation_is_answered(row) &&
             !operation_is_users(row)) {
-            finding_operation(finding, i);
+            const struct evidence *first = finding->evidence->len > 0 ? finding_evidence_at(finding, 0) : NULL;
+            if (first == NULL || first->kind != EVIDENCE_OPERATION ||
+                first->row != i) { /* it may have begun the wait */
+                finding_operation(finding, i);
+            }
             return;
         }
     }
