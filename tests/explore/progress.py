@@ -44,6 +44,21 @@ def test_a_loop_that_a_new_timer_would_end_is_refused():
     (FOLDER / "duel.py").write_text(source)
 
 
+def test_a_loop_beside_zookeeper_needs_no_ping():
+    session = "\n    def start(self):\n        zksim.zk_open(self.session)\n\n    def session(self, news):\n        pass\n"
+    (FOLDER / "recipe.py").write_text((FOLDER / "duel.py").read_text() + session)
+    text = (FOLDER / "duel.scn").read_text().replace("duel.py", "recipe.py; servers 1; explore faults none")
+    has(explore(0, text, "--search=states"), "warning: a livelock can break")
+    has(explore(1, text, "--search=states", "--fair=1000", "-o", "recipe.schedule"), "It ends in a livelock")
+    call(1, "replay", "recipe.schedule")
+
+
+def test_a_trap_without_a_cycle_has_a_short_path():
+    text = explore(1, "protocol polls.py; servers 1; nodes 1 worker; ask worker: work; run for 10s; "
+                   "always requests answered within 2s", "--search=states", "--states=500")
+    check(int(re.search(r"It takes (\d+) choice", text)[1]) < 10, text)
+
+
 def test_a_loop_needs_a_move():
     call(1, "explore", "duel.scn", "--fair=1000", "-o", "duel.schedule")
     text = (FOLDER / "duel.schedule").read_text().replace("\nloop      ", "\nloop      99")
@@ -56,6 +71,14 @@ def test_final_reads():
     has(call(1, "replay", "set.schedule"), "The nodes still disagree")
     mended = call(0, "explore", "gossip-set.scn", "--without-flaws", "--defaults=off", "--timeouts=3", "--prompt=boot")
     has(mended, ": complete: ", "agree in the end on read: holds")
+
+
+def test_final_reads_in_each_of_many_final_states():
+    text = "protocol sequencer.py; nodes 3 replica; nodes 1 sequencer; ask replicas: append, append; " \
+           "run for 5s; always replicas agree in the end on read"
+    options = ("--search=states", "--defaults=off", "--prompt=boot,connect")
+    has(explore(0, text, *options, "--strict"), "agree in the end on read: holds")
+    has(explore(1, text, *options, "--flaw=last-order"), "The nodes still disagree")
 
 
 def test_final_reads_follow_the_same_paths_with_any_number_of_workers():

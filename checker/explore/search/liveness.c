@@ -10,7 +10,8 @@
 #define STATES_PER_TIMED 2U
 #define BYTES_PER_VERTEX 512U /* of --memory; its edges and marks lie outside the shared region */
 #define CONTINUATION_STEPS_LEAST 100000U
-#define REPLAYS_MAX 32U /* that find nothing; each takes as long as a run */
+#define REPLAYS_MAX 32U        /* that find nothing; each takes as long as a run */
+#define FINAL_STATES_MAX 1024U /* in its place, if they can show that `agree in the end` holds */
 
 struct liveness {
     struct shared *shared;
@@ -194,7 +195,11 @@ static enum verdict replay(struct pass *pass, enum lasso_kind kind, uint32_t id,
 static bool decide(struct pass *pass, enum lasso_kind kind, uint32_t id, struct component goal)
 {
     const uint32_t rule = obligation_at(pass, id)->rule;
-    if (pass->replays[rule] == REPLAYS_MAX) {
+    const bool can_prove = obligation_at(pass, id)->kind == RULE_AGREE && pass->order->is_complete;
+    if (pass->order->must_stop(pass->order->self)) {
+        return false;
+    }
+    if (pass->replays[rule] == (can_prove ? FINAL_STATES_MAX : REPLAYS_MAX)) {
         settle_as(pass, MARKS_UNDECIDED, id);
         return false;
     }
@@ -256,6 +261,40 @@ static bool waits_for_draws(const struct pass *pass, uint32_t id)
            events[0].kind == SPACE_DRAW;
 }
 
+static bool is_in_question(const struct pass *pass, uint32_t id)
+{
+    return id < pass->pending.untimed && !pass->outlooks[pass->component_of[id]].can_close &&
+           obligation_at(pass, id)->kind != RULE_AGREE && is_unsettled(pass, id) && !waits_for_draws(pass, id);
+}
+
+static bool can_close(const struct pass *pass, uint32_t id, struct space_sight *sight)
+{
+    return pending_can_close(pass->liveness->progress, states_vector(pass->pending.states, id), sight);
+}
+
+/* If a number grows at each step, the last state of a trap is as deep as the search has come.  A few of the earlier
+ * states are tried, for a shorter counterexample. */
+static uint32_t earlier_in_trap(const struct pass *pass, uint32_t last)
+{
+    for (uint32_t id = 0; id < last; id += 1 + id / 2) {
+        if (is_in_question(pass, id) && obligation_at(pass, id) == obligation_at(pass, last) &&
+            !can_close(pass, id, &(struct space_sight){0})) {
+            return id;
+        }
+    }
+    return last;
+}
+
+/* Returns whether a replay closes the obligation after all. */
+static bool decide_trap(struct pass *pass, uint32_t id)
+{
+    const uint32_t earlier = pass->replays[obligation_at(pass, id)->rule] == 0 ? earlier_in_trap(pass, id) : id;
+    if (earlier != id) {
+        decide(pass, LASSO_UNDECIDED, earlier, (struct component){0});
+    }
+    return is_unsettled(pass, id) && decide(pass, LASSO_UNDECIDED, id, (struct component){0});
+}
+
 /* What closes a component's obligation also closes that of all which reach it, so the later ones come first. */
 static void try_continuations(struct pass *pass, struct space_sight *sight)
 {
@@ -264,8 +303,7 @@ static void try_continuations(struct pass *pass, struct space_sight *sight)
         struct outlook *outlook = &pass->outlooks[i];
         look_ahead(pass, i);
         const uint32_t id = outlook->first;
-        if (outlook->can_close || id >= pass->pending.untimed || obligation_at(pass, id)->kind == RULE_AGREE ||
-            !is_unsettled(pass, id) || waits_for_draws(pass, id)) {
+        if (!is_in_question(pass, id)) {
             continue;
         }
         if (sight->exhausted || pass->order->must_stop(pass->order->self)) {
@@ -274,9 +312,7 @@ static void try_continuations(struct pass *pass, struct space_sight *sight)
         if (sight->steps > steps_max) {
             settle_as(pass, MARKS_UNDECIDED, id);
         } else {
-            outlook->can_close =
-                pending_can_close(pass->liveness->progress, states_vector(pass->pending.states, id), sight) ||
-                decide(pass, LASSO_UNDECIDED, id, (struct component){0});
+            outlook->can_close = can_close(pass, id, sight) || decide_trap(pass, id);
         }
     }
 }

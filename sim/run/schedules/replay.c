@@ -88,14 +88,16 @@ static void note_part(const struct schedule *schedule, struct world *world, enum
     }
 }
 
-/* Keeps the timers that are still armed and that this line does not fire. */
+/* Keeps the plug-ins' timers that are still armed and that this line does not fire.  Those of ZooKeeper beside a recipe
+ * only ping, or wait for a silence that the pings would end. */
 static void keep_starved(const struct schedule *schedule, const struct world *world, uint32_t line, GArray *timers)
 {
     struct move next;
     bool is_move = schedule_move(schedule, line, world, &next, NULL);
     for (guint i = timers->len; i-- > 0;) {
         const struct move *timer = &g_array_index(timers, struct move, i);
-        if (timer->kind != MOVE_DEADLINE || !move_is_possible(world, timer) || (is_move && move_equal(timer, &next))) {
+        if (timer->kind != MOVE_DEADLINE || timer->timer != TIMER_PLUGIN || !move_is_possible(world, timer) ||
+            (is_move && move_equal(timer, &next))) {
             g_array_remove_index(timers, i);
         }
     }
