@@ -47,7 +47,8 @@ def test_a_renamed_protocol():
         has(shell(project, "zksim guard . --revision HEAD --only compare --cpu 1s"), "same")
         shell(project, TWO_EDITS)
         text = shell(project, GUARD, 1)
-        check("The base does not fail in this way" in text and "lacks its protocol" not in text, text)
+        has(text, "The base does not fail in this way", "With only 1 of the 2 edits applied", "echo.c:15")
+        check("lacks its protocol" not in text, text)
 
 
 def test_bounds_are_compared_by_their_values():

@@ -84,11 +84,22 @@ static gint compare_sizes(gconstpointer a, gconstpointer b)
     return (left->events > right->events) - (left->events < right->events);
 }
 
+/* If no history is read, the sides' digests of their behaviour decide. */
+static bool digests_decide(const struct comparison *comparison)
+{
+    return (was_stopped(comparison) || comparison->order->reads_no_histories) && comparison->sides[BASE].has_measures &&
+           comparison->sides[CHANGED].has_measures;
+}
+
 /* Looks at the smallest runs first.  A pair of histories without a first difference clears its seed. */
 static bool look_for_first_difference(struct comparison *comparison, struct census *census, GError **error)
 {
     g_array_sort(census->suspects, compare_sizes);
     guint most = comparison->is_of_itself ? 3 : HISTORIES_MAX;
+    if (census->suspects->len > 0 && digests_decide(comparison) && !was_stopped(comparison)) {
+        remark_note(comparison, "no time was left to find the first difference; 'zksim compare' shows it");
+        return true;
+    }
     for (guint i = 0; i < most && census->suspects->len > 0 && !was_stopped(comparison); i++) {
         const struct suspect suspect = g_array_index(census->suspects, struct suspect, 0);
         struct compared_scenario *scenario = &comparison->scenarios[suspect.scenario];
@@ -113,10 +124,8 @@ static bool look_for_first_difference(struct comparison *comparison, struct cens
 
 static void decide_behaviour(struct comparison *comparison, const struct census *census)
 {
-    /* After a stop no history is read, so the sides' digests of their behaviour decide. */
-    bool digests_decide =
-        was_stopped(comparison) && comparison->sides[BASE].has_measures && comparison->sides[CHANGED].has_measures;
-    if (comparison->first_difference != NULL || census->changed > 0 || (digests_decide && census->suspects->len > 0)) {
+    if (comparison->first_difference != NULL || census->changed > 0 ||
+        (digests_decide(comparison) && census->suspects->len > 0)) {
         comparison->behaviour = BEHAVIOUR_DIFFERENT;
     } else if (was_stopped(comparison) || census->errors > 0) {
         comparison->behaviour = BEHAVIOUR_UNKNOWN;

@@ -47,9 +47,10 @@ struct compare_order {
     bool counts_cpu;     /* that time is CPU time for each of the jobs */
     int64_t timeout_ns;  /* for one run; 0: the default */
     unsigned jobs;
-    char **thresholds;   /* as typed */
-    bool may_lack_seeds; /* A threshold that too few seeds leave unchecked costs no status. */
-    bool tells_no_gaps;  /* of its budget, because the verdict is already certain */
+    char **thresholds;       /* as typed */
+    bool may_lack_seeds;     /* A threshold that too few seeds leave unchecked costs no status. */
+    bool tells_no_gaps;      /* of its budget, because the verdict is already certain */
+    bool reads_no_histories; /* No time is left to find the first difference. */
     bool wants_same, shows_all;
     char *folder; /* for the two histories of the first difference; NULL: they are not kept */
     int width;    /* of the two diagrams together; 0: the default */

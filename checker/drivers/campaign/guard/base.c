@@ -315,6 +315,22 @@ char *guard_changed_files(const struct guard *guard, bool are_untracked)
                                "--no-renames", "--end-of-options", guard->base.commit, NULL);
 }
 
+/* Returns the patch of a protocol that has moved to a file that git does not know, or NULL. */
+static char *patch_of_moved(const struct guard_base *base, const char *lacked, const char *former)
+{
+    g_autofree char *copy = realpath(base->copy, NULL);
+    g_autofree char *blob = g_strconcat(base->commit, ":.", NULL);
+    g_autofree char *old =
+        former == NULL || copy == NULL ? NULL : path_in_copy(&(struct guard_base){.top = copy, .copy = blob}, former);
+    const char *file = lacked + strlen(base->copy) + 1;
+    g_autofree char *known =
+        old == NULL ? NULL : git(NULL, "-C", base->top, "--literal-pathspecs", "ls-files", "--", file, NULL);
+    return g_strcmp0(known, "") != 0 ? NULL
+                                     : git(NULL, "-C", base->top, "-c", "core.quotePath=false", "--literal-pathspecs",
+                                           "diff", "--no-color", "--no-ext-diff", "--no-textconv", "--unified=0",
+                                           "--inter-hunk-context=0", "--no-prefix", old, "--", file, NULL);
+}
+
 /* Both sides run the same scenarios, so their edits are no cause.  Neither are documents. */
 char *guard_patch(const struct guard *guard)
 {
@@ -322,8 +338,17 @@ char *guard_patch(const struct guard *guard)
     if (base->commit == NULL || lost_reason() != NULL || interrupt_came() != 0) {
         return NULL;
     }
-    return git(NULL, "-C", guard_top(guard), "-c", "core.quotePath=false", "diff-index", "--patch", "--unified=0",
-               "--no-prefix", "--find-renames", "--end-of-options", base->commit, "--", ":!*.scn", ":!*.md", NULL);
+    char *patch =
+        git(NULL, "-C", guard_top(guard), "-c", "core.quotePath=false", "diff-index", "--patch", "--unified=0",
+            "--no-prefix", "--find-renames", "--end-of-options", base->commit, "--", ":!*.scn", ":!*.md", NULL);
+    g_autoptr(GList) moved =
+        base->renames == NULL ? NULL : g_list_sort(g_hash_table_get_keys(base->renames), (GCompareFunc)strcmp);
+    for (const GList *file = moved; file != NULL && patch != NULL; file = file->next) {
+        g_autofree char *before = patch;
+        g_autofree char *more = patch_of_moved(base, file->data, g_hash_table_lookup(base->renames, file->data));
+        patch = g_strconcat(before, "\n", more, NULL);
+    }
+    return patch;
 }
 
 /* Returns NULL if the revision lacks the file, or the folder of the command. */

@@ -137,9 +137,11 @@ static void add_cause(const struct guard *guard, const struct suspect *suspect, 
     g_string_append_c(out, '\n');
     if (edits->are_cause || edits->all == 0) {
         add_edits(edits, guard->failure != NULL && suspect != NULL, out);
-        if (edits->places->len > 1 && guard->failure != NULL && guard->failure->isolation.depends_on_timing) {
-            g_string_append(
-                out, "  Few seeds show this failure, so one of these may be harmless and only fit its timing.\n");
+        const struct guard_isolation *found = guard->failure == NULL ? NULL : &guard->failure->isolation;
+        if (edits->places->len > 1 && found != NULL && (found->depends_on_timing || found->lacks_seeds)) {
+            g_string_append_printf(out, "  %s, so one of these may be harmless and only fit its timing.\n",
+                                   found->lacks_seeds ? "Little time was left to try this failure with other seeds"
+                                                      : "Few seeds show this failure");
         }
     } else {
         add_candidates(guard, edits, out);

@@ -434,7 +434,7 @@ static bool base_fails_in(struct guard *guard, uint64_t count, double seconds, u
 
 /* Another timing moves a weakness of the base to other seeds.  So it gets many more than the failure has taken.  They
  * run in growing batches, because the base may be slower or faster than the change. */
-enum guard_base_does guard_sweep_base(struct guard *guard)
+static enum guard_base_does sweep_base(struct guard *guard)
 {
     struct guard_failure *failure = guard->failure;
     const uint64_t made = MAX(failure->target->runs, 1);
@@ -495,6 +495,10 @@ void guard_follow_up(struct guard *guard)
     }
     if (tries_base && guard_is_of_service(failure) && failure->base != BASE_CANNOT_TELL) {
         failure->base = guard_compare_service(guard);
+    }
+    /* This decides the result, so it comes before the steps that only explain it. */
+    if (tries_base && guard_has_chosen_chaos(target) && failure->base == BASE_PASSES && !failure->is_more_frequent) {
+        failure->base = sweep_base(guard);
     }
     if ((guard_has_chosen_chaos(target) || target->removal != NULL) && failure->base != BASE_FAILS_TOO) {
         guard_keep_chosen(guard, failure);

@@ -11,7 +11,8 @@
 #define RESERVE_PERCENT 22
 #define OWN_RESERVE_PERCENT 30 /* for an own protocol's failure, which has to be traced to its edit too */
 #define JAR_RESERVE_PERCENT 10
-#define COMPARE_END_JOBS 4
+#define COMPARE_END_JOBS 8 /* A run that records each message takes about as long as four others. */
+#define COMPARE_LEAST_JOBS 2
 #define COMPARE_LEAST_US G_USEC_PER_SEC
 #define COMPARE_AFTER_FAILURE_US (5 * (int64_t)G_USEC_PER_SEC)
 
@@ -80,14 +81,14 @@ static bool is_late_after_failure(const struct guard *guard)
            guard_left_us(guard) < guard->budget_us / 2;
 }
 
-/* After its seeds, a comparison repeats a run on both sides to show where they part.  Each starts the protocol anew. */
-static int64_t comparison_end_us(const struct guard *guard)
+/* Of the slowest scenario, with one seed and the start of its protocol. */
+static int64_t job_us(const struct guard *guard)
 {
     double seconds = 0;
     for (guint i = 0; i < guard->targets->len && !guard_has_small_budget(guard); i++) {
         seconds = MAX(seconds, ((const struct guard_target *)guard->targets->pdata[i])->start_seconds);
     }
-    return (int64_t)(COMPARE_END_JOBS * seconds * 1e6);
+    return (int64_t)(seconds * 1e6);
 }
 
 static bool can_compare(struct guard *guard)
@@ -127,7 +128,11 @@ void guard_run(struct guard *guard)
         int64_t most_us =
             guard->targets->len == 0 ? guard->budget_us : MIN(reserve_us, guard->budget_us / 100 * RESERVE_PERCENT);
         most_us = guard->failure != NULL ? MIN(most_us, COMPARE_AFTER_FAILURE_US) : most_us;
-        int64_t left_us = guard_left_us(guard) - comparison_end_us(guard);
+        /* After its seeds, a comparison repeats a run on both sides to show where they part. */
+        guard->order.reads_no_histories =
+            job_us(guard) > 0 && guard_left_us(guard) < (COMPARE_LEAST_JOBS + COMPARE_END_JOBS) * job_us(guard);
+        int64_t left_us = guard_left_us(guard) -
+                          (guard->order.reads_no_histories ? COMPARE_LEAST_JOBS : COMPARE_END_JOBS) * job_us(guard);
         guard_compare(guard, MAX(MIN(left_us, most_us), MIN(reserve_us, COMPARE_LEAST_US)));
     }
     if (!search_has_failed && guard->failure != NULL) {

@@ -134,6 +134,7 @@ struct guard_isolation {
     GPtrArray *left;        /* The failure needs no others.  Renames come last. */
     const char *obstacle;   /* says why it may need fewer, or is NULL */
     bool depends_on_timing; /* Most other seeds of the smallest form pass. */
+    bool lacks_seeds;       /* Some smaller set has passed the failing seed, but got fewer others than it should. */
 };
 
 struct guard_failure {
@@ -472,9 +473,6 @@ struct child *guard_repeat(struct guard *guard, const struct guard_base *version
  * failure's violation to `failing`, as uint64_t.  Returns how many have a result. */
 uint64_t guard_sweep_version(struct guard *guard, const struct guard_base *version, const char *path, uint64_t first,
                              uint64_t count, GArray *failing);
-
-/* Says what the base does with many more seeds of the faults that guard has chosen. */
-enum guard_base_does guard_sweep_base(struct guard *guard);
 
 /* Returns `causes` under a heading, in a new string, or NULL. */
 char *guard_causes_of(const struct guard_failure *failure);

@@ -3,7 +3,7 @@
  * A set of hunks is applied to a copy of the base, which then runs the smallest form of the failure.  One run that
  * shows the same violation proves that the set suffices.  A run that passes proves little, because a harmless edit may
  * only have changed the timing.  So a first pass makes one run for each set, and a second pass takes further seeds
- * for what the first has left.
+ * for what the first has left.  Its sets share the time that remains.
  */
 #include "checker/drivers/campaign/guard/hunks.h"
 #include "checker/paired.h"
@@ -19,6 +19,7 @@
 #define HITS_WANTED 8U /* A set that fails as often then passes all those seeds with a chance of 1 in 3,000. */
 #define FIRST_SEED 1001U
 #define SEARCH_MOST_US (40 * (int64_t)G_USEC_PER_SEC) /* of CPU time, for one set */
+#define LEAST_SHARES 3U  /* No set of the second pass takes more than a third of the time. */
 #define SEARCH_FACTOR 5U /* A search is made again with so many times the runs that the failure took. */
 
 /* A version that does not build, or that crashes in another way, says nothing about its hunks. */
@@ -31,7 +32,7 @@ struct trials {
     int64_t stop_us;        /* of the budget that is left */
     uint64_t seeds;         /* in so many, the whole change has shown the failure several times; or 0 */
     bool depends_on_timing; /* Most other seeds of the smallest form pass. */
-    bool is_thorough;       /* the second pass */
+    guint sets_left;        /* of the second pass, about; 0 in the first */
     GHashTable *known;      /* has the result of each set in this pass */
 };
 
@@ -116,7 +117,7 @@ static const struct guard_target *target_to_search(const struct trials *trials)
 
 /* The faults of the smallest form may fit only the timing of the whole change, so others are searched for.  The base
  * has passed many runs only with the faults that have found the failure. */
-static bool shows_in_search(struct trials *trials)
+static bool shows_in_search(struct trials *trials, int64_t stop_us)
 {
     const struct guard_target *target = target_to_search(trials);
     bool has_found = target == trials->failure->target;
@@ -125,7 +126,7 @@ static bool shows_in_search(struct trials *trials)
     if (target != NULL) {
         count_hits(trials, &trials->version, target->path,
                    (struct tally){has_found ? SEARCH_FACTOR * target->runs : UINT32_MAX, 1},
-                   left_us - MIN((left_us - trials->stop_us) / 4, SEARCH_MOST_US / trials->guard->jobs), &tally);
+                   MAX(stop_us, left_us - SEARCH_MOST_US / trials->guard->jobs), &tally);
     }
     uint64_t wanted = tally.hits == 0 || has_found ? 0 : SEARCH_FACTOR * tally.runs / tally.hits;
     if (wanted > 0) {
@@ -138,10 +139,12 @@ static bool shows_in_search(struct trials *trials)
 static bool shows_otherwise(struct trials *trials)
 {
     if (has_small_scenario(trials->failure)) {
+        const int64_t left_us = guard_left_us(trials->guard);
+        const int64_t stop_us = left_us - (left_us - trials->stop_us) / MAX(trials->sets_left, LEAST_SHARES);
         struct tally tally = {0};
-        count_hits(trials, &trials->version, trials->failure->file, (struct tally){trials->seeds, 1}, trials->stop_us,
-                   &tally);
-        return tally.hits > 0 || shows_in_search(trials);
+        count_hits(trials, &trials->version, trials->failure->file, (struct tally){trials->seeds, 1}, stop_us, &tally);
+        trials->failure->isolation.lacks_seeds |= tally.hits == 0 && tally.runs < trials->seeds;
+        return tally.hits > 0 || shows_in_search(trials, stop_us);
     }
     g_autoptr(child_process) job =
         trials->failure->file != NULL ? guard_repeat(trials->guard, &trials->version, false) : NULL;
@@ -175,9 +178,10 @@ static enum trial_result try_set(struct trials *trials, const GArray *units)
     bool is_built =
         hunks_write(trials->guard, all, kept, trials->version.copy) && guard_build_version(&trials->version);
     result = is_built ? run_once(trials) : TRIAL_UNRESOLVED;
-    if (trials->is_thorough && is_built && result != TRIAL_SHOWS &&
+    if (trials->sets_left > 0 && is_built && result != TRIAL_SHOWS &&
         (result == TRIAL_PASSES || !has_small_scenario(trials->failure))) {
-        result = shows_otherwise(trials) ? TRIAL_SHOWS : is_over(trials) ? TRIAL_UNTRIED : result;
+        result = shows_otherwise(trials) ? TRIAL_SHOWS : result;
+        trials->sets_left -= trials->sets_left > 1;
     }
     g_hash_table_insert(trials->known, g_bytes_ref(key), GUINT_TO_POINTER(result));
     return result;
@@ -185,59 +189,65 @@ static enum trial_result try_set(struct trials *trials, const GArray *units)
 
 /* ---- the smallest set ---- */
 
-/* One of so many parts, or all but that one. */
-static GArray *part_of(const GArray *units, guint parts, guint index, bool is_complement)
+static GArray *without(const GArray *units, guint first, guint end)
 {
-    GArray *part = g_array_new(FALSE, FALSE, sizeof(guint));
-    for (guint i = 0; i < units->len; i++) {
-        g_array_append_vals(part, &g_array_index(units, guint, i), (i * parts / units->len == index) != is_complement);
-    }
-    return part;
+    GArray *rest = g_array_new(FALSE, FALSE, sizeof(guint));
+    return g_array_remove_range(g_array_append_vals(rest, units->data, units->len), first, end - first);
 }
 
-static void take(GArray *units, const GArray *fewer)
+/* Takes the fewer units in place of the others if they show the failure too. */
+static enum trial_result try_fewer(struct trials *trials, GArray *units, const GArray *fewer)
 {
-    g_array_append_vals(g_array_set_size(units, 0), fewer->data, fewer->len);
-}
-
-/* Hunks that need each other to build cannot go one by one, so they are left out together. */
-static bool drop_unresolved(struct trials *trials, GArray *units)
-{
-    g_autoptr(GArray) rest = g_array_new(FALSE, FALSE, sizeof(guint));
-    for (guint i = 0; i < units->len; i++) {
-        g_autoptr(GArray) without = part_of(units, units->len, i, true);
-        g_array_append_vals(rest, &g_array_index(units, guint, i), try_set(trials, without) != TRIAL_UNRESOLVED);
-    }
-    enum trial_result result = rest->len == 0 || rest->len == units->len ? TRIAL_PASSES : try_set(trials, rest);
+    const enum trial_result result =
+        fewer->len == 0 || fewer->len == units->len ? TRIAL_PASSES : try_set(trials, fewer);
     if (result == TRIAL_SHOWS) {
-        take(units, rest);
+        g_array_append_vals(g_array_set_size(units, 0), fewer->data, fewer->len);
     }
-    return result != TRIAL_UNTRIED;
+    return result;
 }
 
-/* Zeller's ddmin.  Returns false if the time ends first. */
-static bool reduce(struct trials *trials, GArray *units)
+/* Leaves out so many units at a time.  The last ones go first, because they may use what the others declare.  Notes
+ * the single units without which the failure does not show.  Returns false if the time ends first. */
+static bool drop_each(struct trials *trials, GArray *units, guint size, bool *is_needed)
 {
-    g_hash_table_remove_all(trials->known);
-    for (guint parts = 2; units->len > 1;) {
-        enum trial_result result = TRIAL_PASSES;
-        guint tried = 0;
-        for (; tried < 2 * parts && result != TRIAL_SHOWS; tried++) {
-            g_autoptr(GArray) part = part_of(units, parts, tried % parts, tried >= parts);
-            result = try_set(trials, part);
-            if (result == TRIAL_UNTRIED) {
-                return false;
-            }
-            if (result == TRIAL_SHOWS) {
-                take(units, part);
-            }
+    for (guint end = units->len, first; end > 0; end = first) {
+        first = end - MIN(size, end);
+        const guint unit = g_array_index(units, guint, first);
+        g_autoptr(GArray) rest = without(units, first, end);
+        const enum trial_result result = is_needed[unit] ? TRIAL_PASSES : try_fewer(trials, units, rest);
+        if (result == TRIAL_UNTRIED) {
+            return false;
         }
-        if (result != TRIAL_SHOWS && parts == units->len) {
-            return drop_unresolved(trials, units);
-        }
-        parts = MIN(result != TRIAL_SHOWS ? 2 * parts : tried <= parts ? 2 : MAX(parts - 1, 2), units->len);
+        is_needed[unit] |= end - first == 1 && result == TRIAL_PASSES;
     }
     return true;
+}
+
+/* Leaves out parts of that size, and then ever smaller ones.  Each set costs a build, so unlike Zeller's ddmin this
+ * does not begin anew after a success.  Returns false if the time ends first. */
+static bool reduce(struct trials *trials, GArray *units, guint size)
+{
+    g_autofree bool *is_needed = g_new0(bool, trials->failure->isolation.all->len + 1);
+    for (guint before = 0; size > 1 || before != units->len; size = (size + 1) / 2) {
+        before = size > 1 ? 0 : units->len;
+        if (!drop_each(trials, units, size, is_needed)) {
+            return false;
+        }
+    }
+    /* The others need each other to build, so they can only go together. */
+    g_autoptr(GArray) needed = g_array_new(FALSE, FALSE, sizeof(guint));
+    for (guint i = 0; i < units->len; i++) {
+        if (is_needed[g_array_index(units, guint, i)]) {
+            g_array_append_val(needed, g_array_index(units, guint, i));
+        }
+    }
+    return try_fewer(trials, units, needed) != TRIAL_UNTRIED;
+}
+
+static gboolean is_worth_more_seeds(gpointer set, gpointer result, gpointer failure)
+{
+    (void)set;
+    return GPOINTER_TO_UINT(result) == TRIAL_PASSES || !has_small_scenario(failure);
 }
 
 /* Returns why the units that are left are not shown to be the cause, or NULL. */
@@ -245,11 +255,11 @@ static const char *find_smallest_set(struct trials *trials, GArray *units)
 {
     g_autoptr(GArray) none = g_array_new(FALSE, FALSE, sizeof(guint));
     if (try_set(trials, none) == TRIAL_SHOWS) { /* as by a file that git does not know, or one of data */
-        take(units, none);
+        g_array_set_size(units, 0);
         return "the failure needs none of the edits that guard can undo";
     }
     guint all = units->len;
-    bool is_done = reduce(trials, units);
+    bool is_done = reduce(trials, units, MAX(all / 2, 1));
     if (is_done && units->len == all && all > 1) {
         enum trial_result of_all = try_set(trials, units);
         if (of_all == TRIAL_PASSES || of_all == TRIAL_UNRESOLVED) {
@@ -257,8 +267,13 @@ static const char *find_smallest_set(struct trials *trials, GArray *units)
         }
         is_done = of_all == TRIAL_SHOWS;
     }
-    trials->is_thorough = true;
-    return is_done && reduce(trials, units) ? NULL : "the budget ended";
+    if (!is_done) {
+        return "the budget ended";
+    }
+    trials->sets_left = units->len + 1;
+    g_hash_table_foreach_remove(trials->known, is_worth_more_seeds, trials->failure);
+    trials->failure->isolation.lacks_seeds |= !reduce(trials, units, 1);
+    return NULL;
 }
 
 static int compare_renames(gconstpointer one, gconstpointer other)
@@ -294,13 +309,13 @@ static void isolate(struct trials *trials)
     found->depends_on_timing = trials->depends_on_timing;
 }
 
-/* Each set of edits costs zksim itself a build, which the budget does not limit. */
+/* The edit matters more than the page, which can do without testing the causes.  Each set of edits costs zksim itself a
+ * build, which the budget does not limit. */
 static int64_t stop_of(const struct guard *guard)
 {
-    const int64_t stop_us = MIN(PAGE_US, guard_left_us(guard) - MAX(guard->budget_us / 4, LEAST_US));
     return guard_has_small_budget(guard) || guard->base.program != NULL
-               ? stop_us
-               : MAX(stop_us, -guard->budget_us / OVERRUN_SHARE);
+               ? MIN(PAGE_US, guard_left_us(guard) - MAX(guard->budget_us / 4, LEAST_US))
+               : -guard->budget_us / OVERRUN_SHARE;
 }
 
 void guard_isolate(struct guard *guard)
@@ -320,9 +335,8 @@ void guard_isolate(struct guard *guard)
     if (guard_has_chosen_chaos(failure->target) && !failure->is_more_frequent &&
         (failure->base == BASE_PASSES || (is_of_service && fails_less))) {
         bool is_alone = is_of_service && failure->other_seeds == 0 && !failure->target->has_lone_outage;
-        failure->base = is_alone ? BASE_CANNOT_TELL : guard_sweep_base(guard);
+        failure->base = is_alone ? BASE_CANNOT_TELL : BASE_PASSES;
         failure->is_shared = failure->is_more_frequent = fails_less && failure->base == BASE_PASSES;
-        trials.stop_us = stop_of(guard);
     }
     if (failure->base != BASE_FAILS_TOO && !guard_is_excusable(failure) && guard->flaws == NULL) {
         isolate(&trials);
