@@ -3,6 +3,7 @@
 import os
 import sys
 import tempfile
+from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
 from guarded import COMMIT, UNTIL_FOUND, new_project, shell
@@ -12,6 +13,23 @@ from programs import has
 GUARD = f"zksim guard . --revision HEAD -j1 {UNTIL_FOUND}"
 TWO_EDITS = r"sed -i '/zksim_arm/d; s/word\[32\]/word[40]/' *.c"
 ONLY_GUARDS_FAULTS = "sed -i /^every/d c.scn"
+PAIR = """import zksim
+
+leads = zksim.observation("leads")
+
+
+class Node(zksim.Node):
+    def start(self):
+        zksim.send_all(Node, {"type": "note", "word": "go"})
+
+    def lead(self):
+        if zksim.number() == 1:
+            leads()
+
+    def on_note(self, sender, message):
+        if message["word"] == "go":
+            self.lead()
+"""
 
 
 def project_with(edit=":"):
@@ -22,6 +40,14 @@ def test_a_line_that_looks_like_a_comment():
     project = project_with(r"sed -i 's/zksim_arm(timer, 500);/zksim_arm(timer, 100\n        * 5\n        + 0);/' c.c")
     shell(project, r"sed -i 's/\* 5$/* 500/; s/word\[32\]/word[40]/' c.c")
     has(shell(project, GUARD, 1), "With only 1 of the 2 edits applied", "+ * 500")
+
+
+def test_two_harmless_edits_that_work_only_together():
+    project = Path(tempfile.mkdtemp(dir=SCRATCH.name))
+    (project / "pair.py").write_text(PAIR)
+    (project / "pair.scn").write_text("protocol pair.py\nnodes 3 node\nrun for 1s\nalways at most 1 leads\n")
+    shell(project, f"git init -q && {COMMIT} && sed -i 's/\\"go\\"/\\"lead\\"/; s/== 1:/>= 1:/' pair.py")
+    has(shell(project, GUARD, 1), "With only 1 of the 3 edits applied", "+ if zksim.number() >= 1:")
 
 
 def test_variables_of_git_change_no_hunk():

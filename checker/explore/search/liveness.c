@@ -10,8 +10,9 @@
 #define STATES_PER_TIMED 2U
 #define BYTES_PER_VERTEX 512U /* of --memory; its edges and marks lie outside the shared region */
 #define CONTINUATION_STEPS_LEAST 100000U
-#define REPLAYS_MAX 32U        /* that find nothing; each takes as long as a run */
-#define FINAL_STATES_MAX 1024U /* in its place, if they can show that `agree in the end` holds */
+#define REPLAYS_MAX 32U         /* that find nothing; each takes as long as a run */
+#define FINAL_STATES_MAX 1024U  /* in its place, if they can show that `agree in the end` holds */
+#define STEPS_PER_REPLAY 10000U /* of the search's limit */
 
 struct liveness {
     struct shared *shared;
@@ -125,6 +126,7 @@ struct pass {
     struct outlook *outlooks;
     uint64_t settled;                /* a bit for each rule about which nothing more is to be learnt */
     uint32_t replays[RULES_MAX + 1]; /* of each rule, that found nothing */
+    bool reads_everywhere;           /* The replays may be as many as there are final states. */
     bool has_violation;
 };
 
@@ -195,11 +197,11 @@ static enum verdict replay(struct pass *pass, enum lasso_kind kind, uint32_t id,
 static bool decide(struct pass *pass, enum lasso_kind kind, uint32_t id, struct component goal)
 {
     const uint32_t rule = obligation_at(pass, id)->rule;
-    const bool can_prove = obligation_at(pass, id)->kind == RULE_AGREE && pass->order->is_complete;
+    const bool has_no_limit = obligation_at(pass, id)->kind == RULE_AGREE && pass->reads_everywhere;
     if (pass->order->must_stop(pass->order->self)) {
         return false;
     }
-    if (pass->replays[rule] == (can_prove ? FINAL_STATES_MAX : REPLAYS_MAX)) {
+    if (pass->replays[rule] == REPLAYS_MAX && !has_no_limit) {
         settle_as(pass, MARKS_UNDECIDED, id);
         return false;
     }
@@ -317,12 +319,23 @@ static void try_continuations(struct pass *pass, struct space_sight *sight)
     }
 }
 
+static bool is_final(const struct pass *pass, uint32_t id)
+{
+    const struct outlook *outlook = &pass->outlooks[pass->component_of[id]];
+    return outlook->is_last && !outlook->reaches_frontier && outlook->first == id &&
+           obligation_at(pass, id)->kind == RULE_AGREE;
+}
+
 static void read_finally(struct pass *pass)
 {
+    uint32_t finals = 0;
     for (uint32_t id = 0; id < pass->pending.graph.vertices->len; id++) {
-        const struct outlook *outlook = &pass->outlooks[pass->component_of[id]];
-        if (outlook->is_last && !outlook->reaches_frontier && outlook->first == id &&
-            obligation_at(pass, id)->kind == RULE_AGREE && is_unsettled(pass, id) &&
+        finals += is_final(pass, id);
+    }
+    pass->reads_everywhere = pass->order->is_complete && finals <= FINAL_STATES_MAX &&
+                             (pass->order->steps_max == 0 || finals <= pass->order->steps_max / STEPS_PER_REPLAY);
+    for (uint32_t id = 0; id < pass->pending.graph.vertices->len; id++) {
+        if (is_final(pass, id) && is_unsettled(pass, id) &&
             decide(pass, LASSO_UNDECIDED, id, components_at(&pass->components, pass->component_of[id]))) {
             mark_rule(pass, MARKS_CHECKED, id);
             space_note_checked(pass->liveness->space, GUARANTEE_RULES);

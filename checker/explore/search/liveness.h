@@ -52,9 +52,10 @@ void liveness_hold(struct liveness *liveness, const uint32_t *vector, uint32_t s
 bool liveness_insert_held(struct liveness *liveness, GArray *held);
 
 struct liveness_order {
-    uint32_t states;  /* of the search */
-    bool is_fair;     /* a livelock is a violation */
-    bool is_complete; /* the search; otherwise this only looks for a violation, and gives up sooner */
+    uint32_t states;    /* of the search */
+    uint64_t steps_max; /* of its plan; 0: no limit */
+    bool is_fair;       /* a livelock is a violation */
+    bool is_complete;   /* the search; otherwise this only looks for a violation, and gives up sooner */
     lasso_judge *judge;
     bool (*must_stop)(void *self);
     void *self;

@@ -48,8 +48,13 @@ void search_check_liveness(struct search *search, enum search_end end)
         return;
     }
     struct judging judging = {search, .why_stopped = SEARCH_COMPLETE};
-    const struct liveness_order order = {
-        states_count(search->states), search->plan.fair > 0, end == SEARCH_COMPLETE, judge, must_stop, &judging};
+    const struct liveness_order order = {states_count(search->states),
+                                         search->plan.steps,
+                                         search->plan.fair > 0,
+                                         end == SEARCH_COMPLETE,
+                                         judge,
+                                         must_stop,
+                                         &judging};
     struct space_sight sight = {0};
     if (liveness_check(search->liveness, &order, &sight)) {
         search->common->counts[0].broken |= judging.sight.broken;

@@ -96,7 +96,7 @@ static bool look_for_first_difference(struct comparison *comparison, struct cens
 {
     g_array_sort(census->suspects, compare_sizes);
     guint most = comparison->is_of_itself ? 3 : HISTORIES_MAX;
-    if (census->suspects->len > 0 && digests_decide(comparison) && !was_stopped(comparison)) {
+    if (census->suspects->len > 0 && comparison->order->reads_no_histories && digests_decide(comparison)) {
         remark_note(comparison, "no time was left to find the first difference; 'zksim compare' shows it");
         return true;
     }

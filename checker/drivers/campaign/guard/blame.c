@@ -189,7 +189,8 @@ GPtrArray *guard_blamed_hunks(const struct guard *guard)
 {
     GPtrArray *blamed = g_ptr_array_new();
     const struct guard_isolation *found = guard->failure == NULL ? NULL : &guard->failure->isolation;
-    if (found != NULL && found->left != NULL && found->obstacle == NULL && is_to_blame(guard, NULL)) {
+    if (found != NULL && found->left != NULL && found->obstacle == NULL && !found->lacks_seeds &&
+        is_to_blame(guard, NULL)) {
         struct edits edits = edits_of(guard, NULL);
         for (guint i = 0; i < edits.hunks->len - edits.renames; i++) {
             g_ptr_array_add(blamed, edits.hunks->pdata[i]);

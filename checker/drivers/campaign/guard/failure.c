@@ -434,9 +434,13 @@ static bool base_fails_in(struct guard *guard, uint64_t count, double seconds, u
 
 /* Another timing moves a weakness of the base to other seeds.  So it gets many more than the failure has taken.  They
  * run in growing batches, because the base may be slower or faster than the change. */
-static enum guard_base_does sweep_base(struct guard *guard)
+enum guard_base_does guard_sweep_base(struct guard *guard)
 {
     struct guard_failure *failure = guard->failure;
+    if (failure->has_swept_base) { /* Any other result has ended the follow-up. */
+        return BASE_PASSES;
+    }
+    failure->has_swept_base = true;
     const uint64_t made = MAX(failure->target->runs, 1);
     /* A batch may have gone on after the failure, and the further the larger the budget is. */
     const uint64_t runs = failure->seed < guard->seed ? made : MIN(made, failure->seed - guard->seed + 1);
@@ -497,8 +501,9 @@ void guard_follow_up(struct guard *guard)
         failure->base = guard_compare_service(guard);
     }
     /* This decides the result, so it comes before the steps that only explain it. */
-    if (tries_base && guard_has_chosen_chaos(target) && failure->base == BASE_PASSES && !failure->is_more_frequent) {
-        failure->base = sweep_base(guard);
+    if (tries_base && guard_has_chosen_chaos(target) && failure->base == BASE_PASSES && !failure->is_more_frequent &&
+        !guard_is_lone_outage(failure)) {
+        failure->base = guard_sweep_base(guard);
     }
     if ((guard_has_chosen_chaos(target) || target->removal != NULL) && failure->base != BASE_FAILS_TOO) {
         guard_keep_chosen(guard, failure);

@@ -161,8 +161,9 @@ struct guard_failure {
     enum guard_base_does base;
     uint64_t other_seeds;  /* counts those with which the change has shown it too */
     bool is_more_frequent; /* than with the base, by a test of many seeds */
-    bool is_shared;        /* The base has shown it with some of those. */
-    int64_t lacks_us;      /* of the budget, for the seeds that the base has to pass */
+    bool has_swept_base;
+    bool is_shared;   /* The base has shown it with some of those. */
+    int64_t lacks_us; /* of the budget, for the seeds that the base has to pass */
     struct guard_isolation isolation;
 };
 
@@ -473,6 +474,12 @@ struct child *guard_repeat(struct guard *guard, const struct guard_base *version
  * failure's violation to `failing`, as uint64_t.  Returns how many have a result. */
 uint64_t guard_sweep_version(struct guard *guard, const struct guard_base *version, const char *path, uint64_t first,
                              uint64_t count, GArray *failing);
+
+/* Says what the base does with many more seeds of the faults that guard has chosen. */
+enum guard_base_does guard_sweep_base(struct guard *guard);
+
+/* Whether only one seed has shown the outage so far. */
+bool guard_is_lone_outage(const struct guard_failure *failure);
 
 /* Returns `causes` under a heading, in a new string, or NULL. */
 char *guard_causes_of(const struct guard_failure *failure);

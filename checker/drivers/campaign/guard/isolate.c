@@ -3,7 +3,7 @@
  * A set of hunks is applied to a copy of the base, which then runs the smallest form of the failure.  One run that
  * shows the same violation proves that the set suffices.  A run that passes proves little, because a harmless edit may
  * only have changed the timing.  So a first pass makes one run for each set, and a second pass takes further seeds
- * for what the first has left.  Its sets share the time that remains.
+ * for what the first has left.  With a scenario, its sets share the time that remains.
  */
 #include "checker/drivers/campaign/guard/hunks.h"
 #include "checker/paired.h"
@@ -244,6 +244,18 @@ static bool reduce(struct trials *trials, GArray *units, guint size)
     return try_fewer(trials, units, needed) != TRIAL_UNTRIED;
 }
 
+/* Two harmless edits may work only together, as when both ends of a message change.  Neither can then be left out. */
+static bool try_each_alone(struct trials *trials, GArray *units)
+{
+    for (guint i = 0; i < units->len; i++) {
+        g_autoptr(GArray) one = g_array_new(FALSE, FALSE, sizeof(guint));
+        if (try_fewer(trials, units, g_array_append_val(one, g_array_index(units, guint, i))) == TRIAL_UNTRIED) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static gboolean is_worth_more_seeds(gpointer set, gpointer result, gpointer failure)
 {
     (void)set;
@@ -270,9 +282,12 @@ static const char *find_smallest_set(struct trials *trials, GArray *units)
     if (!is_done) {
         return "the budget ended";
     }
+    is_done = try_each_alone(trials, units);
     trials->sets_left = units->len + 1;
     g_hash_table_foreach_remove(trials->known, is_worth_more_seeds, trials->failure);
-    trials->failure->isolation.lacks_seeds |= !reduce(trials, units, 1);
+    is_done = is_done && reduce(trials, units, 1);
+    struct guard_isolation *found = &trials->failure->isolation;
+    found->lacks_seeds = units->len > 1 && (found->lacks_seeds || !is_done || is_over(trials));
     return NULL;
 }
 
@@ -334,8 +349,8 @@ void guard_isolate(struct guard *guard)
     const bool is_of_service = guard_is_of_service(failure), fails_less = failure->base == BASE_FAILS_LESS;
     if (guard_has_chosen_chaos(failure->target) && !failure->is_more_frequent &&
         (failure->base == BASE_PASSES || (is_of_service && fails_less))) {
-        bool is_alone = is_of_service && failure->other_seeds == 0 && !failure->target->has_lone_outage;
-        failure->base = is_alone ? BASE_CANNOT_TELL : BASE_PASSES;
+        failure->base = guard_is_lone_outage(failure) ? BASE_CANNOT_TELL : guard_sweep_base(guard);
+        trials.stop_us = stop_of(guard);
         failure->is_shared = failure->is_more_frequent = fails_less && failure->base == BASE_PASSES;
     }
     if (failure->base != BASE_FAILS_TOO && !guard_is_excusable(failure) && guard->flaws == NULL) {

@@ -18,6 +18,11 @@ bool guard_is_of_service(const struct guard_failure *failure)
     return rules != NULL && failure->harm == HARM_VIOLATION && g_strv_contains(rules, failure->guarantee);
 }
 
+bool guard_is_lone_outage(const struct guard_failure *failure)
+{
+    return guard_is_of_service(failure) && failure->other_seeds == 0 && !failure->target->has_lone_outage;
+}
+
 /* As many as both versions can run in that time, if the runs are slow. */
 static uint64_t first_seeds(const struct guard *guard, int64_t stop_us)
 {
