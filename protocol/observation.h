@@ -291,7 +291,10 @@
     X(OBSERVE_UNLOADABLE, "unloadable", "bytes of a record, jute.maxbuffer, hash of the text", unloadable,             \
       (octets, limit, text))                                                                                           \
     /* of a replay of a plug-in (sim/record/schedule_part.h) */                                                        \
-    X(OBSERVE_SCHEDULE_PART, "schedule-part", "part, moves of the loop", schedule_part, (part, moves))
+    X(OBSERVE_SCHEDULE_PART, "schedule-part", "part, moves of the loop", schedule_part, (part, moves))                 \
+    /* the world noticed that a server which serves closes the connection of a client that has seen a later zxid */    \
+    X(OBSERVE_TURNED_AWAY, "turned-away", "node of the client, zxid seen, last one delivered", turned_away,            \
+      (client, seen, delivered))
 
 /* X(member, fields): for code that handles several types with the same leading fields.  observation.c lists the types
  * of each view, and asserts that they have those fields. */

@@ -134,6 +134,7 @@ static const struct {
     [OBSERVE_SCRIPT_WAIT] = {OBSERVATION_BOOKKEEPING, "whether a script still waits for another at the end"},
     [OBSERVE_UNLOADABLE] = {OBSERVATION_EVENT, "a server cannot load its data"},
     [OBSERVE_SCHEDULE_PART] = {OBSERVATION_BOOKKEEPING, "a replay begins or repeats a loop, or lets time pass"},
+    [OBSERVE_TURNED_AWAY] = {OBSERVATION_EVENT, "a server refuses a client that has seen a newer state"},
 };
 
 enum observation_class observation_class(enum observation_type type)

@@ -1,8 +1,10 @@
 /* Checks that a reconnecting client sends the latest zxid that its application has seen, and that a server which is
  * behind rejects it.  Otherwise a mistake would show only if the server were still behind at the first read. */
 #include "protocol/client/client.h"
+#include "protocol/server/server.h"
 #include "protocol/wire/frame.h"
 #include "protocol/wire/record.h"
+#include "sim/world/role.h"
 #include "sim/world/world_internal.h"
 
 /* The clients of Apache's releases ignore a watch event's zxid when they reconnect (the flaw forget-events), so this
@@ -50,18 +52,20 @@ void world_note_greeting(struct world *world, struct connection *connection, str
 }
 
 /* A server that sends nothing has not read the handshake yet. */
-void world_check_admission(struct world *world, uint32_t index, conn_id conn, zxid_t claimed)
+void world_check_admission(struct world *world, uint32_t index, conn_id conn, uint32_t client, zxid_t claimed)
 {
-    bool goes_on = false;
+    const zxid_t applied = world->nodes[index].replica.applied;
+    bool goes_on = false, closes = false;
     for (size_t i = 0; i < world->outputs->count; i++) {
         const struct output *output = &world->outputs->items[i];
-        if (output->type == OUTPUT_CLOSE && output->close.conn == conn) {
-            return;
-        }
+        closes |= output->type == OUTPUT_CLOSE && output->close.conn == conn;
         goes_on |= output->type == OUTPUT_SEND;
     }
-    zxid_t applied = world->nodes[index].replica.applied;
-    if (goes_on && claimed > applied) {
+    struct server_status status;
+    if (closes && claimed > applied && role_status(world, index, &status) && status.serving) {
+        world_observe(world, index,
+                      &(struct observation){OBSERVE_TURNED_AWAY, .turned_away = {client, claimed, applied}});
+    } else if (!closes && goes_on && claimed > applied) {
         world_observe(world, index,
                       &(struct observation){OBSERVE_ADMITTED, .admitted = {.seen = claimed, .delivered = applied}});
     }

@@ -34,7 +34,7 @@ void world_note_told(struct world *world, uint32_t node, const struct output *ou
 void world_note_greeting(struct world *world, struct connection *connection, struct bytes message);
 
 /* A server has made its step with such a first message, in which the client claimed to have seen that zxid. */
-void world_check_admission(struct world *world, uint32_t node, conn_id conn, zxid_t claimed);
+void world_check_admission(struct world *world, uint32_t node, conn_id conn, uint32_t client, zxid_t claimed);
 
 /* What a process of that node reads from its disk; valid until the next call or change. */
 struct disk_image world_read_disk(struct world *world, uint32_t node);
