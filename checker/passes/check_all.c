@@ -221,6 +221,7 @@ static void judge_beside_foreign(struct history *history)
     seen.observations = observations_of_clients(history->record, places);
     g_autoptr(GArray) none = g_array_new(FALSE, FALSE, sizeof(uint64_t));
     seen.skippable = none;
+    seen.index = &(struct observation_index){0};
     struct history *clients = history_new(&seen);
     run_passes(clients, OF_CLIENTS);
     run_passes(history, OF_SERVERS);

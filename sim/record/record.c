@@ -40,6 +40,7 @@ struct record *record_new(void)
     record->events = g_array_new(FALSE, FALSE, sizeof(struct event_row));
     record->observations = g_array_new(FALSE, FALSE, sizeof(struct observation_row));
     record->skippable = g_array_new(FALSE, TRUE, sizeof(uint64_t));
+    record->index = g_new0(struct observation_index, 1);
     record->messages = g_array_new(FALSE, FALSE, sizeof(struct message_row));
     record->used_fields = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     record->statements = g_new0(struct kept_statements, 1);
@@ -76,6 +77,7 @@ void record_free(struct record *record)
     g_array_free(record->events, TRUE);
     g_array_free(record->observations, TRUE);
     g_array_free(record->skippable, TRUE);
+    g_free(record->index);
     g_array_free(record->messages, TRUE);
     g_hash_table_destroy(record->used_fields);
     statements_free(record->statements->all);
@@ -109,6 +111,7 @@ void record_reset(struct record *record)
     g_array_set_size(record->events, 0);
     g_array_set_size(record->observations, 0);
     g_array_set_size(record->skippable, 0);
+    record_forget_index(record);
     g_array_set_size(record->messages, 0);
     g_hash_table_remove_all(record->used_fields);
     g_clear_pointer(&record->statements->all, statements_free);

@@ -311,6 +311,17 @@ struct kept_statements {
     uint64_t seed;
 };
 
+struct row_positions {
+    guint first, end; /* both 0 if there is no row */
+};
+
+/* Where each kind of news lies among the observations (queries.c). */
+struct observation_index {
+    const GArray *table;                               /* NULL: it has to be built */
+    guint count;                                       /* of the rows that it knows */
+    struct row_positions kinds[OBSERVATION_COUNT + 1]; /* the last is for all of plug-ins */
+};
+
 struct record {
     struct run_info run;
     GArray *nodes; /* of the row structs above, each */
@@ -326,6 +337,7 @@ struct record {
     /* Never stored: uint64_t, a bit for each observation that record_next_news() can skip without reading it.  Whoever
      * removes or moves observations empties it. */
     GArray *skippable;
+    struct observation_index *index; /* never stored; whoever changes an observation calls record_forget_index() */
     GArray *messages;
     GHashTable *used_fields;            /* never stored: which fields the messages use, once a diagram has asked */
     struct kept_statements *statements; /* never stored: see record_statements() */
@@ -352,6 +364,11 @@ void record_free(struct record *record);
 
 /* Empties it for another run and keeps its memory. */
 void record_reset(struct record *record);
+
+static inline void record_forget_index(const struct record *record)
+{
+    record->index->table = NULL;
+}
 
 /* A long text that was recorded lately is not kept twice: what is read was mostly written or read before. */
 struct pool_text record_text(struct record *record, struct bytes octets);

@@ -3,6 +3,7 @@
 #include "sim/base/text/printable.h"
 #include "sim/plugin/plugin_internal.h"
 #include "sim/record/program_facts.h"
+#include "sim/record/queries.h"
 #include "sim/run/simulation_internal.h"
 #include "sim/run/test_properties.h"
 #include "sim/scenario/own_code_part.h"
@@ -10,7 +11,6 @@
 #include "sim/world/endless_loops.h"
 
 #define ATTEMPTS_SHOWN 3U
-#define ANY_NODE (-1)
 
 /* Returns the latest different texts of such facts, joined, in a new string.  Returns NULL if there is none. */
 static char *latest_facts(const struct record *record, enum fact_kind kind, int32_t node, guint most)

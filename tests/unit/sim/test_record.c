@@ -1,6 +1,6 @@
 #include <string.h>
 
-#include "sim/record/record.h"
+#include "sim/record/queries.h"
 #include "tests/support/test.h"
 
 static void null_and_empty_texts_differ(void)
@@ -105,7 +105,75 @@ static void a_reset_record_is_empty(void)
     record_free(record);
 }
 
+static bool is_wanted(const struct observation_row *row, const int64_t *kinds, int32_t node, struct row_range range)
+{
+    return (row->type == kinds[0] || row->type == kinds[1]) && (node == ANY_NODE || row->node == node) &&
+           row->time_ns >= range.from_ns && row->time_ns <= range.until_ns && row->seq > range.after_seq &&
+           row->seq < range.before_seq;
+}
+
+static void check_query(const struct record *record, const int64_t *kinds, int32_t node, struct row_range range)
+{
+    g_autoptr(GArray) wanted = g_array_new(FALSE, FALSE, sizeof(guint));
+    for (guint i = 0; i < record->observations->len; i++) {
+        if (is_wanted(record_observation_at(record, i), kinds, node, range)) {
+            g_array_append_val(wanted, i);
+        }
+    }
+    guint count = 0;
+    EACH_OBSERVATION (row, record, KINDS(kinds[0], kinds[1]), node, range) {
+        CHECK(count < wanted->len && g_array_index(wanted, guint, count++) == index_of_observation(record, row));
+    }
+    CHECK_INT(count, wanted->len);
+    EACH_OBSERVATION_BACKWARDS (row, record, KINDS(kinds[0], kinds[1]), node, range) {
+        CHECK(count > 0 && g_array_index(wanted, guint, --count) == index_of_observation(record, row));
+    }
+    CHECK_INT(count, 0);
+}
+
+static void queries_agree_with_a_scan_while_the_record_grows(void)
+{
+    static const int64_t types[] = {OBSERVE_LOOKING,  OBSERVE_DELIVERED,    OBSERVE_ESTABLISHED,
+                                    OBSERVE_PROPOSED, OBSERVE_PLUGIN_FIRST, OBSERVE_PLUGIN_FIRST + 1};
+    const int32_t count = (int32_t)G_N_ELEMENTS(types);
+    g_autoptr(GRand) random = g_rand_new_with_seed(1);
+    struct record *record = record_new();
+    for (int64_t step = 0; step < 3000; step++) {
+        if (step % 300 == 0) {
+            record_reset(record);
+        }
+        const struct observation said = {.type = (enum observation_type)types[g_rand_int_range(random, 0, count)]};
+        record_observe(record, (uint32_t)g_rand_int_range(random, 0, 3), step % 300 / 2, &said);
+        const int64_t kinds[] = {types[g_rand_int_range(random, 0, count)], types[g_rand_int_range(random, 0, count)]};
+        const int32_t from = g_rand_int_range(random, 0, 100), until = g_rand_int_range(random, from, 300);
+        check_query(record, kinds, g_rand_int_range(random, ANY_NODE, 3),
+                    step % 2 == 0 ? between_ns(from, until) : between_seqs((uint64_t)from, (uint64_t)until));
+    }
+    record_free(record);
+}
+
+static void each_table_has_its_kind_node_and_time(void)
+{
+    struct record *record = record_new();
+    for (int32_t i = 1; i <= 3; i++) {
+        const uint64_t seq = (uint64_t)i;
+        g_array_append_vals(record->faults, &(struct fault_row){10 * i, seq, .kind = 7, .node = i % 2}, 1);
+        g_array_append_vals(record->sessions, &(struct session_row){i % 2, 7, .time_ns = 10 * i, .seq = seq}, 1);
+        g_array_append_vals(record->events, &(struct event_row){i % 2, 7, .time_ns = 10 * i, .seq = seq}, 1);
+        g_array_append_vals(record->operations,
+                            &(struct operation_row){i % 2, 7, .invoked_ns = 10 * i, .invoked_seq = seq}, 1);
+    }
+    CHECK_INT(last_fault(record, KINDS(7), 1, up_to_ns(29))->seq, 1);
+    CHECK_INT(first_session(record, KINDS(7), 1, after_seq(1))->time_ns, 30);
+    CHECK_INT(last_event(record, ANY_KIND, ANY_NODE, before_seq(3))->time_ns, 20);
+    CHECK_INT(first_operation(record, KINDS(8, 7), 0, since_ns(20))->invoked_seq, 2);
+    CHECK(first_fault(record, KINDS(8), ANY_NODE, ANY_TIME) == NULL);
+    record_free(record);
+}
+
 static const struct test_case cases[] = {
+    {"queries agree with a scan while the record grows", queries_agree_with_a_scan_while_the_record_grows},
+    {"each table has its kind, node and time", each_table_has_its_kind_node_and_time},
     {"null and empty texts differ", null_and_empty_texts_differ},
     {"texts stay while the pool grows", texts_stay_while_the_pool_grows},
     {"a long text that comes again is kept once", a_long_text_that_comes_again_is_kept_once},
