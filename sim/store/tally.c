@@ -25,7 +25,8 @@ static void count_faults(const struct record *record, struct tally *tally)
     for (guint i = 0; i < record->faults->len; i++) {
         int32_t kind = g_array_index(record->faults, struct fault_row, i).kind;
         if (kind >= 0 && kind < FAULT_KIND_COUNT) {
-            tally->faults += kind != FAULT_RARE_PATH && !fault_row_is_idle(record, record_fault_at(record, i));
+            const struct fault_row *row = record_fault_at(record, i);
+            tally->faults += kind != FAULT_RARE_PATH && !row->is_end && !fault_row_is_idle(record, row);
             tally->crashes += fault_ends_process(kind);
             tally->partitions += fault_info((enum fault_kind)kind)->links == LINK_BLOCKED;
         }

@@ -138,10 +138,11 @@ static void add_faults(GArray *entries, const struct record *record)
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *row = record_fault_at(record, i);
         bool is_same = last != NULL && last->time_ns == row->time_ns &&
+                       (last->kind == row->kind || row->origin != ORIGIN_CHAOS) &&
                        bytes_equal(record_octets(record, exit_words(record, last)),
                                    record_octets(record, exit_words(record, row)));
         if (!is_same && row->detail.length > 0 && !fault_row_is_idle(record, row)) {
-            bool lacks_name = row->origin == ORIGIN_CHAOS && fault_is(row->kind, FAULT_OF_CLIENTS);
+            bool lacks_name = row->origin == ORIGIN_CHAOS || row->origin == ORIGIN_SCHEDULE;
             const struct entry entry = {(int64_t)row->seq, row->time_ns, -1,
                                         lacks_name ? diagram_describe_fault(record, row)
                                                    : record_copy(record, exit_words(record, row))};
