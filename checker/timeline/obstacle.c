@@ -11,6 +11,7 @@
 
 #define AHEAD_PER_NODE 8U /* changes of sessions that are searched for the end of a wait */
 #define BACKOFF_WORDS "TCP's backoff after the heal"
+#define LOSS_WORDS "lost packets"
 #define NAMES_MAX 5U /* more are only counted */
 
 /* How far a server gets; each state includes those before it. */
@@ -429,15 +430,16 @@ static bool is_still_followed(const struct scene *scene, guint leader)
 /* ---- TCP's backoff ---- */
 
 /* The next connection of that channel from `*index` on which only TCP's backoff silences, or NULL. */
-static const struct held_connection *next_held(const struct scene *scene, enum channel channel, guint *index)
+static const struct held_connection *next_held(const struct scene *scene, enum channel channel, bool is_of_loss,
+                                               guint *index)
 {
     const GArray *all = scene->timeline->backoffs;
     while (*index < all->len) {
         const struct held_connection *held = &g_array_index(all, struct held_connection, (*index)++);
         guint peer = (guint)held->backoff.peer;
-        if (held->backoff.channel == channel && held_connection_lasts(held, scene->now_ns) &&
-            !is_cut(scene, held->sender, peer) && fitness_of(scene, held->sender) >= FIT_STALLED &&
-            fitness_of(scene, peer) >= FIT_STALLED) {
+        if (held->backoff.channel == channel && held->backoff.is_of_loss == is_of_loss &&
+            held_connection_lasts(held, scene->now_ns) && !is_cut(scene, held->sender, peer) &&
+            fitness_of(scene, held->sender) >= FIT_STALLED && fitness_of(scene, peer) >= FIT_STALLED) {
             return held;
         }
     }
@@ -445,11 +447,11 @@ static const struct held_connection *next_held(const struct scene *scene, enum c
 }
 
 /* No quorum can form without the learners that wait for such a connection. */
-static bool learners_are_in_backoff(const struct scene *scene)
+static bool learners_are_in_backoff(const struct scene *scene, bool is_of_loss)
 {
     const struct held_connection *held;
     uint64_t voters = 0;
-    for (guint i = 0; (held = next_held(scene, CHANNEL_QUORUM, &i)) != NULL;) {
+    for (guint i = 0; (held = next_held(scene, CHANNEL_QUORUM, is_of_loss, &i)) != NULL;) {
         voters |= electorate_bit(row_of(scene, held_connection_dialer(held)));
     }
     if (!are_needed(scene, voters)) {
@@ -460,9 +462,9 @@ static bool learners_are_in_backoff(const struct scene *scene)
             blame(scene, server_at(scene, i));
         }
     }
-    say(scene, BACKOFF_WORDS " kept ");
+    say(scene, is_of_loss ? LOSS_WORDS " kept " : BACKOFF_WORDS " kept ");
     say_blamed(scene, 0, " from its leader", " from their leader");
-    return found(scene, "tcp-backoff");
+    return found(scene, is_of_loss ? "packet-loss" : "tcp-backoff");
 }
 
 /* An election that has had its time goes on only with another vote, and that waits in such a connection. */
@@ -470,7 +472,7 @@ static bool votes_are_in_backoff(const struct scene *scene)
 {
     const struct node_condition *nodes = scene->timeline->nodes;
     const struct held_connection *held;
-    for (guint i = 0; (held = next_held(scene, CHANNEL_ELECTION, &i)) != NULL;) {
+    for (guint i = 0; (held = next_held(scene, CHANNEL_ELECTION, false, &i)) != NULL;) {
         guint peer = (guint)held->backoff.peer;
         if (scene->now_ns >= scene->timeline->votes_settle_ns && votes(scene, held->sender) && votes(scene, peer) &&
             (nodes[held->sender].vote != NULL || nodes[peer].vote != NULL)) {
@@ -776,6 +778,63 @@ static bool clients_are_blackholed(const struct scene *scene)
     return found(scene, "partition");
 }
 
+/* ---- lost packets, and refusals ---- */
+
+/* Whether it is the client's connection to its server, or that server's to the leader. */
+static bool is_held_by_loss(const struct scene *scene, guint client, guint server)
+{
+    const struct held_connection *held;
+    bool is = false;
+    for (guint i = 0; (held = next_held(scene, CHANNEL_CLIENT, true, &i)) != NULL;) {
+        is |= held_connection_dialer(held) == client && (held->sender == server || held->backoff.peer == server);
+    }
+    for (guint i = 0; (held = next_held(scene, CHANNEL_QUORUM, true, &i)) != NULL;) {
+        is |= held_connection_dialer(held) == server;
+    }
+    return is;
+}
+
+static bool clients_lose_packets(const struct scene *scene)
+{
+    const struct node_condition *nodes = scene->timeline->nodes;
+    for (guint node = 0; node < scene->timeline->record->nodes->len; node++) {
+        if (!is_waiting(scene, node) || nodes[node].server < 0) {
+            continue;
+        }
+        if (!is_held_by_loss(scene, node, (guint)nodes[node].server)) {
+            g_array_set_size(scene->obstacle->nodes, 0);
+            return false;
+        }
+        blame(scene, (guint)nodes[node].server);
+    }
+    if (scene->obstacle->nodes->len == 0) {
+        return false;
+    }
+    say(scene, LOSS_WORDS " held up the requests to ");
+    say_blamed(scene, 0, "", "");
+    return found(scene, "packet-loss");
+}
+
+static bool clients_are_turned_away(const struct scene *scene)
+{
+    const struct observation_row *last = NULL;
+    for (guint node = 0; node < scene->timeline->record->nodes->len; node++) {
+        const struct observation_row *refusal = scene->timeline->nodes[node].refusal;
+        if (is_waiting(scene, node) && refusal == NULL) {
+            return false;
+        }
+        last = is_waiting(scene, node) ? refusal : last;
+    }
+    if (last == NULL) {
+        return false;
+    }
+    say_one(scene, "", (guint)last->node, " refused ");
+    say_pooled(scene, row_of(scene, (guint)last->turned_away.client)->name);
+    g_string_append_printf(scene->obstacle->text, ", which had seen the later zxid 0x%" PRIx64,
+                           (uint64_t)last->turned_away.seen);
+    return found(scene, "client-ahead");
+}
+
 /* ---- threads ---- */
 
 /* Nothing tells whether clients needed that thread, so every other obstacle comes first. */
@@ -821,8 +880,9 @@ struct obstacle obstacle_at(const struct timeline *timeline, const struct outage
                           0};
     choose_servers(&scene);
     if (scene.servers->len > 0 && !lacks_quorum(&scene) && !clients_are_away(&scene) && scene.is_zookeeper &&
-        !learners_are_in_backoff(&scene) && !lacks_leader(&scene) && !own_servers_fail(&scene) &&
-        !leader_is_blackholed(&scene) && !clients_are_blackholed(&scene)) {
+        !learners_are_in_backoff(&scene, false) && !lacks_leader(&scene) && !own_servers_fail(&scene) &&
+        !leader_is_blackholed(&scene) && !clients_are_blackholed(&scene) && !learners_are_in_backoff(&scene, true) &&
+        !clients_lose_packets(&scene) && !clients_are_turned_away(&scene)) {
         blame_held_threads(&scene);
     }
     g_array_free(scene.servers, TRUE);

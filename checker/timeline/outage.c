@@ -18,21 +18,12 @@
 #define BETWEEN_LOSSES_NS (10000 * MS)
 #define MOVES_PER_ELEMENT 16
 
-/* A time in which a client asked. */
-struct wait {
-    int64_t from_ns, until_ns;
-    int32_t client;
-    bool is_lost;   /* or refused; the wait of a process that has ended is just over */
-    bool has_reply; /* of a plug-in, which may be a refusal or a "maybe" */
-    bool is_queued; /* its end is no answer */
-};
-
 struct demand {
     const struct record *record;
     bool is_of_writes;
     struct period period;
     bool is_of_users;
-    GArray *waits;   /* struct wait, by from_ns */
+    GArray *waits;   /* struct client_wait, by from_ns */
     GArray *answers; /* int64_t, ascending */
 };
 
@@ -76,12 +67,12 @@ static void add_requests(struct demand *demand)
         if (demand->is_of_writes && !delays_writes) {
             continue;
         }
-        struct wait wait = {row->invoked_ns,
-                            row->returned_ns,
-                            row->client,
-                            !is_answered && row->returned_ns != RECORD_NEVER,
-                            demand->is_of_users && row->returned_ns != RECORD_NEVER,
-                            false};
+        struct client_wait wait = {row->invoked_ns,
+                                   row->returned_ns,
+                                   row->client,
+                                   !is_answered && row->returned_ns != RECORD_NEVER,
+                                   demand->is_of_users && row->returned_ns != RECORD_NEVER,
+                                   false};
         if (is_answered) {
             g_array_append_val(demand->answers, row->returned_ns);
         } else if (row->returned_ns == RECORD_NEVER) {
@@ -103,7 +94,7 @@ static void add_queued_calls(struct demand *demand)
     }
     for (guint i = 0; i < calls->len; i++) {
         const struct queued_call *call = &g_array_index(calls, struct queued_call, i);
-        struct wait wait = {call->from_ns, call->until_ns, call->client, call->has_failed, false, true};
+        struct client_wait wait = {call->from_ns, call->until_ns, call->client, call->has_failed, false, true};
         g_array_append_vals(demand->waits, &wait, !demand->is_of_writes || call->is_write || writes[call->client]);
     }
 }
@@ -111,12 +102,12 @@ static void add_queued_calls(struct demand *demand)
 static void add_wait_for_session(struct demand *demand, const struct session_row *expired, int64_t until_ns,
                                  uint64_t until_seq)
 {
-    struct wait wait = {expired->time_ns,
-                        MIN(until_ns, end_of_process(demand->record, expired->client, expired->seq, until_seq)),
-                        expired->client,
-                        true,
-                        false,
-                        true};
+    struct client_wait wait = {expired->time_ns,
+                               MIN(until_ns, end_of_process(demand->record, expired->client, expired->seq, until_seq)),
+                               expired->client,
+                               true,
+                               false,
+                               true};
     g_array_append_val(demand->waits, wait);
 }
 
@@ -162,7 +153,7 @@ static void sort_by_time(GArray *array)
 {
     const size_t size = g_array_get_element_size(array);
     size_t moves_left = (size_t)array->len * MOVES_PER_ELEMENT;
-    struct wait held;
+    struct client_wait held;
     ensure(size <= sizeof held);
     for (guint i = 1; i < array->len && moves_left > 0; i++) {
         char *from = array->data + i * size, *to = from;
@@ -186,7 +177,7 @@ static void gather(struct demand *demand, const struct record *record, bool is_o
                               is_of_writes,
                               period,
                               false,
-                              g_array_new(FALSE, FALSE, sizeof(struct wait)),
+                              g_array_new(FALSE, FALSE, sizeof(struct client_wait)),
                               g_array_new(FALSE, FALSE, sizeof(int64_t))};
     for (guint i = 0; i < record->operations->len && !demand->is_of_users; i++) {
         demand->is_of_users = operation_is_users(&g_array_index(record->operations, struct operation_row, i));
@@ -209,11 +200,11 @@ static void demand_clear(struct demand *demand)
 /* ---- the longest ---- */
 
 /* Joins the waits from `*next` on for as long as somebody asks. */
-static struct wait join_waits(const struct demand *demand, guint *next)
+static struct client_wait join_waits(const struct demand *demand, guint *next)
 {
-    struct wait busy = g_array_index(demand->waits, struct wait, (*next)++);
+    struct client_wait busy = g_array_index(demand->waits, struct client_wait, (*next)++);
     for (; *next < demand->waits->len; ++*next) {
-        const struct wait *wait = &g_array_index(demand->waits, struct wait, *next);
+        const struct client_wait *wait = &g_array_index(demand->waits, struct client_wait, *next);
         int64_t pause_ns = !busy.is_lost ? 0 : wait->is_lost ? BETWEEN_LOSSES_NS : OUTAGE_RETRY_NS;
         if (wait->from_ns - busy.until_ns > pause_ns) {
             return busy;
@@ -250,19 +241,19 @@ static void find_longest(const struct demand *demand, struct outage *longest)
     const GArray *answers = demand->answers;
     guint answer = 0, open = 0;
     for (guint next = 0; next < demand->waits->len;) {
-        struct wait busy = join_waits(demand, &next);
+        struct client_wait busy = join_waits(demand, &next);
         for (int64_t from_ns = busy.from_ns; from_ns < busy.until_ns;) {
             while (answer < answers->len && g_array_index(answers, int64_t, answer) <= from_ns) {
                 answer++;
             }
-            while (open + 1 < next && g_array_index(demand->waits, struct wait, open).until_ns <= from_ns &&
-                   g_array_index(demand->waits, struct wait, open).from_ns < from_ns) {
+            while (open + 1 < next && g_array_index(demand->waits, struct client_wait, open).until_ns <= from_ns &&
+                   g_array_index(demand->waits, struct client_wait, open).from_ns < from_ns) {
                 open++;
             }
             int64_t until_ns =
                 answer < answers->len ? MIN(g_array_index(answers, int64_t, answer), busy.until_ns) : busy.until_ns;
-            keep_longest(longest, demand->period, MAX(from_ns, g_array_index(demand->waits, struct wait, open).from_ns),
-                         until_ns);
+            keep_longest(longest, demand->period,
+                         MAX(from_ns, g_array_index(demand->waits, struct client_wait, open).from_ns), until_ns);
             from_ns = until_ns;
         }
     }
@@ -275,13 +266,15 @@ static struct outage_causes *explain(const struct demand *demand, int32_t client
     g_autofree bool *asks = g_new0(bool, demand->record->nodes->len + 1);
     g_autofree bool *is_user = g_new0(bool, demand->record->nodes->len + 1);
     for (guint i = 0; i < demand->waits->len; i++) {
-        const struct wait *wait = &g_array_index(demand->waits, struct wait, i);
+        const struct client_wait *wait = &g_array_index(demand->waits, struct client_wait, i);
         is_user[wait->client] = true;
         asks[wait->client] |= wait->from_ns < outage.until_ns && wait->until_ns > outage.from_ns &&
                               (client < 0 || wait->client == client);
         *has_refusals |=
             wait->is_lost && wait->has_reply && wait->until_ns >= outage.from_ns && wait->until_ns <= outage.until_ns;
     }
+    outage.waits = demand->waits;
+    outage.is_of_writes = demand->is_of_writes;
     outage.is_of_users = demand->is_of_users;
     outage.asks = asks;
     outage.is_user = is_user;
@@ -328,7 +321,8 @@ bool outage_with_downtimes(const struct record *record, bool is_of_writes, struc
     gather(&demand, record, is_of_writes, period);
     for (guint i = 0; downtimes != NULL && i < downtimes->len; i++) {
         const struct downtime *down = &g_array_index(downtimes, struct downtime, i);
-        g_array_append_vals(demand.waits, &(struct wait){down->from_ns, down->until_ns, -1, false, false, true}, 1);
+        g_array_append_vals(demand.waits, &(struct client_wait){down->from_ns, down->until_ns, -1, false, false, true},
+                            1);
     }
     if (downtimes != NULL) {
         g_array_sort(demand.waits, order_int64);

@@ -13,15 +13,26 @@
 #define OUTAGE_RETRY_NS INT64_C(250000000) /* who asks again so soon after a loss has never stopped asking */
 #define OUTAGE_LONG_NS INT64_C(1000000000) /* a shorter wait may just be due to a slow network */
 
+/* A time in which a client asked. */
+struct client_wait {
+    int64_t from_ns, until_ns;
+    int32_t client;
+    bool is_lost;   /* or refused; the wait of a process that has ended is just over */
+    bool has_reply; /* of a plug-in, which may be a refusal or a "maybe" */
+    bool is_queued; /* its end is no answer */
+};
+
 struct outage {
     int64_t from_ns, until_ns;
-    int64_t waited_ns; /* the sum of all waits, however short */
-    int64_t total_ns;  /* of all outages of the run */
-    bool has_ended;    /* an answer came at its end or later */
-    bool is_of_users;  /* of a protocol of one's own */
-    bool has_refusals; /* users were refused, or told "maybe" */
-    bool *asks;        /* by node: it asked during the outage */
-    bool *is_user;     /* by node: it asked at some time */
+    int64_t waited_ns;   /* the sum of all waits, however short */
+    int64_t total_ns;    /* of all outages of the run */
+    bool has_ended;      /* an answer came at its end or later */
+    bool is_of_users;    /* of a protocol of one's own */
+    bool has_refusals;   /* users were refused, or told "maybe" */
+    bool *asks;          /* by node: it asked during the outage */
+    bool *is_user;       /* by node: it asked at some time */
+    const GArray *waits; /* struct client_wait of the whole run, by from_ns; or NULL */
+    bool is_of_writes;
     GArray *long_ones; /* if not NULL, it gets a struct downtime for each outage of OUTAGE_LONG_NS or more */
 };
 

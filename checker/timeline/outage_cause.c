@@ -10,6 +10,8 @@
 #define BRIEF_NS (10 * (int64_t)NS_PER_MS)
 #define UNEXPLAINED "the history does not show why"
 #define TOO_LONG "a message above jute.maxbuffer ended a connection"
+#define NO_WRITE "no client had a write under way"
+#define NO_REQUEST "no request was under way"
 #define CONNECTING "no waiting client had a connection"
 
 struct part {
@@ -22,11 +24,12 @@ struct tally_of_causes {
     const struct outage *outage;
     GArray *phases;
     GArray *expiries, *running; /* struct expiry: all of the outage, and those whose wait goes on */
-    guint next_expiry;
-    int64_t first_ns;      /* when the first obstacle came */
-    int64_t blocked_ns;    /* with an obstacle */
-    int64_t connecting_ns; /* without one, while no waiting client had a connection */
-    bool has_rival;        /* without one, a fault went on whose effect on an own protocol is not known */
+    guint next_expiry, next_wait;
+    int64_t *waits_until_ns; /* by node: the latest end of the waits before that one */
+    int64_t first_ns;        /* when the first obstacle came */
+    int64_t blocked_ns;      /* with an obstacle */
+    int64_t connecting_ns;   /* without one, while no waiting client had a connection */
+    bool has_rival;          /* without one, a fault went on whose effect on an own protocol is not known */
 };
 
 static struct part *part_at(const struct tally_of_causes *tally, guint index)
@@ -113,17 +116,64 @@ static void follow_expiries(struct tally_of_causes *tally, int64_t now_ns)
     }
 }
 
+/* Takes in the waits that have begun by then.  Returns when the next one begins. */
+static int64_t follow_waits(struct tally_of_causes *tally, int64_t now_ns)
+{
+    const GArray *waits = tally->outage->waits;
+    for (; tally->next_wait < waits->len; tally->next_wait++) {
+        const struct client_wait *wait = &g_array_index(waits, struct client_wait, tally->next_wait);
+        if (wait->from_ns > now_ns) {
+            return wait->from_ns;
+        }
+        tally->waits_until_ns[wait->client] = MAX(tally->waits_until_ns[wait->client], wait->until_ns);
+    }
+    return RECORD_NEVER;
+}
+
+/* An outage goes on while the clients that have a connection have not made their next request. */
+static void add_free_stretch(struct tally_of_causes *tally, const struct timeline *timeline,
+                             const struct obstacle *none, struct period stretch)
+{
+    const struct outage *outage = tally->outage;
+    const bool has_sessions = !outage->is_of_users && timeline->record->sessions->len > 0;
+    for (int64_t from_ns = stretch.from_ns, until_ns; from_ns < stretch.until_ns; from_ns = until_ns) {
+        until_ns = MIN(stretch.until_ns, follow_waits(tally, from_ns));
+        bool waits = false, is_connected = !has_sessions;
+        for (guint node = 0; node < timeline->record->nodes->len; node++) {
+            if (outage->asks[node] && tally->waits_until_ns[node] > from_ns) {
+                waits = true;
+                is_connected |= timeline->nodes[node].server >= 0;
+                until_ns = MIN(until_ns, tally->waits_until_ns[node]);
+            }
+        }
+        const char *pause = outage->is_of_writes ? NO_WRITE : NO_REQUEST;
+        add_phase(tally->phases, !waits ? pause : is_connected ? UNEXPLAINED : CONNECTING, none, from_ns, until_ns);
+    }
+}
+
+/* The request that ends an outage takes its usual time. */
+static void drop_last_answer(GArray *phases)
+{
+    struct outage_phase *last = phases->len < 2 ? NULL : &g_array_index(phases, struct outage_phase, phases->len - 1);
+    if (last != NULL && last->until_ns - last->from_ns < BRIEF_NS && g_str_equal(last->text, UNEXPLAINED)) {
+        last[-1].until_ns = last->until_ns;
+        g_array_set_size(phases, phases->len - 1);
+    }
+}
+
 static void add_stretch(struct tally_of_causes *tally, const struct timeline *timeline, int64_t from_ns,
                         int64_t until_ns)
 {
     follow_expiries(tally, from_ns);
     struct obstacle obstacle = obstacle_at(timeline, tally->outage, tally->running, from_ns);
     bool is_connecting = obstacle.name == NULL && all_are_connecting(timeline, tally->outage);
-    add_phase(tally->phases,
-              obstacle.name != NULL ? obstacle.text->str
-              : is_connecting       ? CONNECTING
-                                    : UNEXPLAINED,
-              &obstacle, from_ns, until_ns);
+    if (obstacle.name != NULL) {
+        add_phase(tally->phases, obstacle.text->str, &obstacle, from_ns, until_ns);
+    } else if (is_connecting || tally->outage->waits == NULL) {
+        add_phase(tally->phases, is_connecting ? CONNECTING : UNEXPLAINED, &obstacle, from_ns, until_ns);
+    } else {
+        add_free_stretch(tally, timeline, &obstacle, (struct period){from_ns, until_ns});
+    }
     if (obstacle.name == NULL) {
         tally->connecting_ns += is_connecting ? until_ns - from_ns : 0;
         tally->has_rival |= tally->outage->is_of_users && is_disturbed(timeline, tally->outage);
@@ -196,7 +246,9 @@ struct outage_causes *outage_causes_new(const struct record *record, const struc
 {
     g_autoptr(GArray) expiries = expiries_between(record, outage->from_ns, outage->until_ns);
     g_autoptr(GArray) running = g_array_new(FALSE, FALSE, sizeof(struct expiry));
-    struct tally_of_causes tally = {.parts = g_array_new(FALSE, FALSE, sizeof(struct part)),
+    g_autofree int64_t *waits_until_ns = g_new0(int64_t, record->nodes->len + 1);
+    struct tally_of_causes tally = {.waits_until_ns = waits_until_ns,
+                                    .parts = g_array_new(FALSE, FALSE, sizeof(struct part)),
                                     .outage = outage,
                                     .phases = g_array_new(FALSE, FALSE, sizeof(struct outage_phase)),
                                     .expiries = expiries,
@@ -215,6 +267,7 @@ struct outage_causes *outage_causes_new(const struct record *record, const struc
         from_ns = change_ns;
     }
     timeline_free(timeline);
+    drop_last_answer(tally.phases);
     int64_t length_ns = outage->until_ns - outage->from_ns;
     const struct part *longest = is_explained(&tally, length_ns) ? main_part(&tally) : NULL;
     struct outage_causes *causes = g_new(struct outage_causes, 1);

@@ -57,7 +57,7 @@ static void begin_backoff(struct timeline *timeline, const struct observation_ro
         const struct backoff *old = &held_at(timeline, i)->backoff;
         bool is_same = held_at(timeline, i)->sender == held.sender && old->peer == held.backoff.peer &&
                        old->channel == held.backoff.channel && old->has_dialed == held.backoff.has_dialed &&
-                       held_at(timeline, i)->since_ns < row->time_ns;
+                       old->is_of_loss == held.backoff.is_of_loss && held_at(timeline, i)->since_ns < row->time_ns;
         if (is_same || !held_connection_lasts(held_at(timeline, i), row->time_ns)) {
             g_array_remove_index(timeline->backoffs, i);
         }
@@ -240,6 +240,11 @@ static void hear(struct timeline *timeline, const struct observation_row *row)
     case OBSERVE_REMARK:
         begin_backoff(timeline, row);
         break;
+    case OBSERVE_TURNED_AWAY:
+        if (row->turned_away.client >= 0 && row->turned_away.client < timeline->record->nodes->len) {
+            timeline->nodes[row->turned_away.client].refusal = row;
+        }
+        break;
     case OBSERVE_UNLOADABLE:
     case OBSERVE_RECOVERED:
         node->unloadable = row->type == OBSERVE_UNLOADABLE ? row : NULL;
@@ -295,6 +300,7 @@ static int64_t follow_sessions(struct timeline *timeline, int64_t now_ns, uint64
             return row->time_ns;
         }
         timeline->nodes[row->client].server = row->state == SESSION_CONNECTED ? row->server : -1;
+        timeline->nodes[row->client].refusal = NULL;
         timeline->nodes[row->client].is_blackholed = timeline->nodes[row->client].met_blackhole = false;
     }
     return RECORD_NEVER;

@@ -26,6 +26,7 @@ struct node_condition {
     int64_t starts_until_ns;                  /* of a server whose start takes long */
     const struct observation_row *unloadable; /* why this process, or the last one, cannot load its data; or NULL */
     const struct observation_row *vote;       /* its last OBSERVE_LOOKING, until it has elected somebody */
+    const struct observation_row *refusal;    /* of a client: its last OBSERVE_TURNED_AWAY in its present state */
     int32_t server;                           /* of a client that is connected, or else -1 */
 };
 

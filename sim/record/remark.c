@@ -58,15 +58,16 @@ bool remark_read_long_txn(const struct observation_row *row, struct long_txn *tx
 
 void remark_add_backoff(struct record *record, uint32_t sender, int64_t now_ns, struct backoff backoff)
 {
-    add_numbers(
-        record, sender, now_ns, REMARK_BACKOFF,
-        (int64_t[]){backoff.peer, backoff.channel, backoff.until_ns, backoff.has_dialed + 2 * backoff.is_opening});
+    add_numbers(record, sender, now_ns, REMARK_BACKOFF,
+                (int64_t[]){backoff.peer, backoff.channel, backoff.until_ns,
+                            backoff.has_dialed + 2 * backoff.is_opening + 4 * backoff.is_of_loss});
 }
 
 bool remark_read_backoff(const struct observation_row *row, struct backoff *backoff)
 {
     const int64_t *numbers = &row->value[OBSERVATION_INDEX(remark.text)];
-    *backoff = (struct backoff){numbers[0], numbers[1], numbers[2], (numbers[3] & 1) != 0, (numbers[3] & 2) != 0};
+    *backoff = (struct backoff){
+        numbers[0], numbers[1], numbers[2], (numbers[3] & 1) != 0, (numbers[3] & 2) != 0, (numbers[3] & 4) != 0};
     return row->type == OBSERVE_REMARK && row->remark.part == REMARK_BACKOFF;
 }
 

@@ -42,12 +42,14 @@ struct long_txn {
 void remark_add_long_txn(struct record *record, uint32_t learner, int64_t now_ns, struct long_txn txn);
 bool remark_read_long_txn(const struct observation_row *row, struct long_txn *txn);
 
-/* The path to another server is open again, but TCP does not yet retransmit what it has lost on a connection. */
+/* TCP does not yet retransmit what it has lost on a connection.  Either the path to another server is open again, or a
+ * lossy one has lost the same segment several times. */
 struct backoff {
     int64_t peer, channel;
     int64_t until_ns; /* unless the connection ends before */
     bool has_dialed;  /* the sender has, and not its peer */
     bool is_opening;  /* the connection is not established yet */
+    bool is_of_loss;
 };
 
 void remark_add_backoff(struct record *record, uint32_t sender, int64_t now_ns, struct backoff backoff);

@@ -6,6 +6,7 @@
 #include "sim/world/datagram.h"
 #include "sim/world/fault.h"
 
+#define NOTED_LOSS_NS (500 * NS_PER_MS)
 #define HANDSHAKE_RETRANSMIT_NS NS_PER_SECOND
 #define RETRANSMIT_NS_MAX (120 * NS_PER_SECOND)
 #define PARTS_PER_SECOND 10U
@@ -79,6 +80,18 @@ static void cut_slow_message(struct clockwork *clockwork, uint32_t index, uint64
     }
 }
 
+/* Nothing else in a record shows which connection a lossy path holds up.  A single retransmission is not worth a row. */
+static void note_loss(const struct world *world, uint32_t index, instant_ns sent, instant_ns arrival)
+{
+    const struct connection *of = &world->network.connections[index / 2];
+    if (world->record != NULL && arrival - sent >= NOTED_LOSS_NS &&
+        (of->channel == CHANNEL_QUORUM || of->channel == CHANNEL_CLIENT) && of->ends[0].state == END_UP) {
+        remark_add_backoff(world->record, of->ends[index % 2].node, (int64_t)world->now,
+                           (struct backoff){of->ends[1 - index % 2].node, of->channel, (int64_t)arrival, index % 2 == 0,
+                                            .is_of_loss = true});
+    }
+}
+
 /* Gives an arrival time to the segments that have none.  Returns false if the path broke the connection instead. */
 static bool stamp(struct clockwork *clockwork, uint32_t index, uint32_t from, uint32_t to)
 {
@@ -106,6 +119,9 @@ static bool stamp(struct clockwork *clockwork, uint32_t index, uint32_t from, ui
         instant_ns sent = transmit(link, clockwork->ns_per_kib, length, left);
         instant_ns arrival = sent + delay + draw_latency(clockwork, from, to, line, path);
         instant_ns before = link->stamped == 0 ? 0 : link_segment(link, link->stamped - 1)->arrival;
+        if (path->loss_ppm > 0 && arrival > before) {
+            note_loss(world, index, sent, arrival);
+        }
         segment->arrival = later(arrival, before);
         link->stamped++;
     }
@@ -142,7 +158,7 @@ static void note_backoff(const struct world *world, uint32_t index, instant_ns u
     if (world->record != NULL && until > world->now && is_awaited && world->nodes[from].kind == NODE_SERVER &&
         world->nodes[to].kind == NODE_SERVER) {
         remark_add_backoff(world->record, from, (int64_t)world->now,
-                           (struct backoff){to, of->channel, (int64_t)until, index % 2 == 0, is_opening});
+                           (struct backoff){to, of->channel, (int64_t)until, index % 2 == 0, is_opening, false});
     }
 }
 

@@ -68,6 +68,8 @@ says 'client-1, client-2 and client-3 were cut off' 'at 2s crash server 1' 'at 5
 says 'no quorum was up, because server-1 was down' 'servers 1' 'at 5s crash servers for 9s'
 says 'because server-1 and server-2 were down' 'observers 2' 'at 5s crash server 1 server 2 observers'
 says ' s: the history does not show why' 'network cross-az' 'at 5s slow-link clients | servers 60000% for 9s'
+says 'lost packets kept server-1 and server-2 from their leader' 'set syncLimit 50' 'at 5s loss leader | followers 70% for 15s'
+says 'lost packets held up the requests to server-1' 'servers 1' 'clients 1' 'at 5s loss clients | servers 60% for 15s'
 says 'were down, and a quorum needs 3 of the 4 voters' 'servers 4' 'observers 1' 'at 5s crash server 1 server 2'
 says 's to write a snapshot before it could lead (dataSize)' 'set dataSize 500MB' 'at 5s crash leader'
 says 's to load its data (dataSize)' 'set dataSize 500MB' 'at 5s crash servers for 1s'
