@@ -120,6 +120,41 @@ static void add_asked_timeout(GString *out, const struct record *record, const s
     }
 }
 
+const struct observation_row *last_refusal(const struct record *record, int32_t client, struct row_range range)
+{
+    EACH_OBSERVATION_BACKWARDS (said, record, KINDS(OBSERVE_TURNED_AWAY), ANY_NODE, range) {
+        if (said->turned_away.client == client) {
+            return said;
+        }
+    }
+    return NULL;
+}
+
+static void add_refusal(GString *out, const struct record *record, int32_t client, struct row_range range)
+{
+    const struct observation_row *refusal = last_refusal(record, client, range);
+    if (refusal != NULL) {
+        add_name(out, record, refusal->node);
+        g_string_append_printf(
+            out, " was serving, but refused the client at %.3f s for its later zxid 0x%" G_GINT64_MODIFIER "x.",
+            seconds(refusal->time_ns), refusal->turned_away.seen);
+    }
+}
+
+int32_t server_without_leader(const struct record *record, int32_t client, int64_t time_ns)
+{
+    struct timeline *timeline = timeline_new(record, TIMELINE_SERVER_LINKS);
+    timeline_advance(timeline, time_ns);
+    const int32_t server = timeline->nodes[client].server, leader = timeline->leader;
+    const bool is_cut_off = server >= 0 && leader >= 0 && server != leader && timeline->nodes[server].serves &&
+                            !timeline->nodes[server].is_paused &&
+                            ((links_state(&timeline->links, (guint)server, (guint)leader) |
+                              links_state(&timeline->links, (guint)leader, (guint)server)) &
+                             LINK_CUT) != 0;
+    timeline_free(timeline);
+    return is_cut_off ? server : -1;
+}
+
 void session_add_end(GString *out, const struct record *record, int64_t session, int64_t applied_ns)
 {
     const struct session_row *last = NULL, *granted = NULL;
@@ -157,6 +192,7 @@ void session_add_end(GString *out, const struct record *record, int64_t session,
             seconds(expiry->time_ns), timeout_ms / 1e3);
         add_name(out, record, last->client);
         g_string_append_c(out, '.');
+        add_refusal(out, record, last->client, between_ns(granted == NULL ? 0 : granted->time_ns, expiry->time_ns));
     } else if (last->state == SESSION_CLOSED) {
         add_name(out, record, last->client);
         g_string_append_printf(out, " closed its session at %.3f s.", seconds(last->time_ns));

@@ -4,6 +4,7 @@
 
 #include "checker/finding.h"
 #include "checker/subjects/effects.h"
+#include "sim/record/queries.h"
 
 struct znode_life {
     const struct znode_change *made, *last; /* its last creation and its last change; NULL if no call has made it */
@@ -62,5 +63,11 @@ const struct operation_row *last_own_answer_of(const struct record *record, int3
 /* Adds a line on the first setData without a version that overwrote what another client had written since its own
  * client's read.  It also cites the three calls. */
 void znode_cite_lost_update(struct finding *finding, const char *path, int64_t until_ns);
+
+/* The last OBSERVE_TURNED_AWAY of this client in the range, or NULL. */
+const struct observation_row *last_refusal(const struct record *record, int32_t client, struct row_range range);
+
+/* The server that the client is connected to at that time, if it still serves but is cut off from the leader; or -1. */
+int32_t server_without_leader(const struct record *record, int32_t client, int64_t time_ns);
 
 #endif

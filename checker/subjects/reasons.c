@@ -6,6 +6,7 @@
 #include "checker/subjects/standing.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/record/statements.h"
 
 /* "client-1's delete of /a" */
@@ -151,7 +152,12 @@ void reason_of_second_holder(GString *out, const struct finding *finding)
     }
     if (life.end != NULL && life.end->applied->time_ns <= finding_harm_ns(finding)) {
         g_autofree char *name = node_name_of(record, first->node);
+        const int32_t server = server_without_leader(record, first->node, finding_harm_ns(finding));
         g_string_append_printf(out, " %s went on although its znode was gone.", name);
+        if (server >= 0) {
+            g_autofree char *of_server = node_name_of(record, server);
+            g_string_append_printf(out, " It was still connected to %s, which was cut off from the leader.", of_server);
+        }
         znode_add_life(out, record, &life, owned->path, false);
     }
     effects_clear(&effects);
@@ -206,6 +212,38 @@ void reason_of_old_view(GString *out, const struct finding *finding)
 
 /* ---- atomic commit ---- */
 
+static bool decides_by_timeouts(struct scenario_line line)
+{
+    bool does = false;
+    for (uint32_t i = 0; i < line.count; i++) {
+        does |= g_str_equal(line.words[i].text, "termination=timeouts");
+    }
+    return does;
+}
+
+/* Names a site of the evidence that has aborted without having been precommitted. */
+static void add_lone_abort(GString *out, const struct finding *finding)
+{
+    const struct record *record = finding->record;
+    g_string_append(out, " With termination=timeouts, a site decides alone when its timer fires. It commits if it is "
+                         "precommitted, and otherwise aborts.");
+    for (guint i = 0; i < finding->evidence->len; i++) {
+        const struct evidence *cited = finding_evidence_at(finding, i);
+        const struct observation_row *decision =
+            cited->kind != EVIDENCE_OBSERVATION ? NULL : record_observation_at(record, cited->row);
+        if (decision == NULL || decision->type != OBSERVE_COMMIT_DECIDED || decision->commit_decided.is_commit != 0) {
+            continue;
+        }
+        const struct observation_row *last =
+            last_observation(record, KINDS(OBSERVE_COMMIT_PRECOMMITTED), decision->node, before_seq(decision->seq));
+        if (last == NULL || last->commit_precommitted.transaction != decision->commit_decided.transaction) {
+            g_autofree char *name = node_name_of(record, decision->node);
+            g_string_append_printf(out, " %s was not precommitted yet.", name);
+            return;
+        }
+    }
+}
+
 void reason_of_commit(GString *out, const struct finding *finding)
 {
     static const struct {
@@ -224,6 +262,10 @@ void reason_of_commit(GString *out, const struct finding *finding)
     struct scenario_line line = {0};
     const char *protocol =
         statements_next(record_statements(finding->record), STATEMENT_ATOMIC_COMMIT, &line) ? line_peek(&line) : NULL;
+    if (protocol != NULL && finding->guarantee == GUARANTEE_AC_AGREEMENT && decides_by_timeouts(line)) {
+        add_lone_abort(out, finding);
+        return;
+    }
     for (size_t i = 0; i < ARRAY_LENGTH(rules); i++) {
         if (g_strcmp0(protocol, rules[i].protocol) == 0 && finding->guarantee == rules[i].guarantee) {
             g_string_append(out, rules[i].rule);

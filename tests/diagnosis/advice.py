@@ -21,6 +21,10 @@ RECONFIG = "clients 1; set reconfigEnabled true; set standaloneEnabled false; "
 SCALE_DOWN = (RECONFIG + "set skipACL yes; at 10s crash server 1 server 2; "
               "script client 1 at 3: at 15s reconfig remove 1,2")
 NO_FSYNC = "clients 2; set forceSync no; workload register rate=10/s read=0%; at 3s kill servers for 1s"
+AHEAD = (SESSION + "script client 1 at 2,1 retried: create /a, at 20s get /a, at 35s get /a; at 10s crash server 3; "
+         "at 5s partition client 1 | server 1 for 20s; at 30s partition client 1 | server 2; run for 90s")
+DEAF = ("clients 2; workload election rounds=1; set sessionTimeout 4s; expect one-master; "
+        "at 5s partition server 1 client 2 | rest for 15s; run for 60s")
 
 # The advice, a failing scenario, and perhaps the edit that follows the advice.
 CASES = [
@@ -41,6 +45,9 @@ CASES = [
     ("mend-network", LOAD + "at 3s isolate leader for 15s; expect leaders = 1", "15s", "1s"),
     ("reach-quorum", "clients 2; expect sessions-lost = 0; at 2s isolate client 2 for 19s", "19s", "1s"),
     ("reach-quorum", "clients 1; at 2s isolate client 1 for 12s; expect client 1 is connected at 13s", "12s", "1s"),
+    ("mend-network", OUTAGE + "set syncLimit 50; at 3s loss leader | followers 70% for 20s", "70%", "1%"),
+    ("write-after-election", AHEAD, "at 20s get /a,", "at 20s get /a, set /a x,"),
+    ("outlast-sync-limit", DEAF, "Timeout 4s", "Timeout 15s"),
     ("fast-disk", OUTAGE + "at 3s disk-stall servers 6s", "6s", "1s"),
     ("free-disk", OUTAGE + "at 3s disk-full servers", "servers", "servers for 1s; at 4500ms restart servers"),
     ("close-session", SESSION + "at 2s kill client 1", "at 2s", "script client 1: create /a, close; at 2s"),

@@ -14,6 +14,7 @@
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
 #include "sim/record/added_requests.h"
+#include "sim/record/queries.h"
 #include "sim/record/statements.h"
 #include "sim/syntax/inspection.h"
 #include "sim/world/exit_words.h"
@@ -57,6 +58,8 @@ static const struct advice raise_init_limit = {
 static const struct advice raise_max_buffer = {
     "raise-max-buffer", "Raise jute.maxbuffer on all servers, and restart them. Keep it above the largest znode, and "
                         "above the sum of the paths of one session's ephemeral znodes."};
+static const struct advice mend_loss = {
+    "mend-network", "Repair the link that loses packets. TCP waits twice as long after each loss of the same segment."};
 static const struct advice restart_silent = {
     "restart-after-heal", "TCP may retransmit only minutes after a long cut. Restart the servers that still wait."};
 
@@ -68,6 +71,12 @@ static const struct advice sync_later = {"sync", "The sync began before the writ
 static const struct advice write_first = {"write-before-read",
                                           "A sync asks no quorum, so a deposed leader still answers it. Only a "
                                           "successful write before the read rules that out."};
+static const struct advice write_after_election = {"write-after-election",
+                                                   "Let some client write after each election. Until then, followers "
+                                                   "refuse a client that has read at the new leader."};
+static const struct advice outlast_follower = {
+    "outlast-sync-limit", "Make sessionTimeout at least 1.5 x syncLimit x tickTime, so that a server without a leader "
+                          "drops its clients before their sessions expire. That does not cover a pause. " FENCING};
 static const struct advice fence = {"fence",
                                     "A holder can lose its session without noticing, whatever the timeout. " FENCING};
 static const struct advice stop_holding = {
@@ -156,12 +165,7 @@ static struct node_condition condition_at(const struct record *record, int32_t n
 /* Node -1 is any. */
 static bool has_said(const struct record *record, int32_t node, enum observation_type type, struct period period)
 {
-    bool has = false;
-    for (guint i = 0; i < record->observations->len && !has; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
-        has = row->type == type && (node < 0 || row->node == node) && period_has(period, row->time_ns);
-    }
-    return has;
+    return first_observation(record, KINDS(type), node, between_ns(period.from_ns, period.until_ns)) != NULL;
 }
 
 /* The last such call that began in the period, or NULL.  Client -1 is any. */
@@ -237,7 +241,8 @@ static const struct advice *of_obstacle(const struct record *record, const struc
         const char *obstacle;
         const struct advice *advice;
     } rows[] = {{"pause", &shorten_pauses},       {"partition", &mend_network}, {"clients-cut-off", &reach_quorum},
-                {"tcp-backoff", &restart_silent}, {"disk-stall", &fast_disk},   {"disk-full", &free_disk}};
+                {"tcp-backoff", &restart_silent}, {"disk-stall", &fast_disk},   {"disk-full", &free_disk},
+                {"packet-loss", &mend_loss}};
     for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
         if (g_str_equal(causes->name, rows[i].obstacle)) {
             return rows[i].advice;
@@ -334,6 +339,12 @@ static const struct advice *of_timeout(const struct record *record, const struct
     const struct fault_row *end = process_next_end(record, connection->client, connection->seq, UINT64_MAX);
     if (end != NULL && end->time_ns <= from_ns) {
         return &close_session;
+    }
+    /* Any other zxid is that of a transaction, which the server only lacks for a while. */
+    const struct observation_row *refusal =
+        last_refusal(record, connection->client, between_ns(connection->time_ns, until_ns));
+    if (refusal != NULL && zxid_counter(refusal->turned_away.seen) == 0) {
+        return &write_after_election;
     }
     return of_silence(record, connection->client, (struct period){from_ns, until_ns});
 }
@@ -541,7 +552,10 @@ static const struct advice *of_holders(const struct finding *finding, const stru
     }
     const struct node_condition holder = condition_at(record, first->node, taken_ns);
     bool was_told = session_of_client(record, first->node, taken_ns)->state != SESSION_CONNECTED;
-    return was_told && !holder.is_paused ? &stop_holding : &fence;
+    return holder.is_paused                                            ? &fence
+           : was_told                                                  ? &stop_holding
+           : server_without_leader(record, first->node, taken_ns) >= 0 ? &outlast_follower
+                                                                       : &fence;
 }
 
 static const struct advice *of_waiters(const struct finding *finding)
@@ -748,6 +762,11 @@ static bool follows_broken_guarantee(const struct finding *finding)
         does = is_of_zookeeper(other) && finding_harm_ns(other) <= finding_harm_ns(finding);
     }
     return does;
+}
+
+bool advice_rules_out_timeouts(const struct advice *advice)
+{
+    return advice == &write_after_election;
 }
 
 const struct advice *advice_for(const struct finding *finding)

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "checker/drivers/diagnosis/advice.h"
 #include "checker/drivers/runs/own_protocol.h"
 #include "checker/passes/rules/expectations.h"
 #include "sim/timing/setting_spelling.h"
@@ -17,7 +18,7 @@ enum direction { KEEP, RAISE, LOWER, SWITCH_ON };
 /* The most common mistakes come first, because the effort may not reach the last row. */
 static const struct candidate {
     enum direction direction;
-    enum setting settings[2];
+    enum setting settings[3];
 } candidates[] = {
     {KEEP, {SETTING_SESSION_TIMEOUT, NONE}}, /* servers then grant it */
     {RAISE, {SETTING_SESSION_TIMEOUT, NONE}},
@@ -25,12 +26,13 @@ static const struct candidate {
     {RAISE, {SETTING_SYNC_LIMIT, NONE}},
     {LOWER, {SETTING_SYNC_LIMIT, NONE}},
     {LOWER, {SETTING_SESSION_TIMEOUT, NONE}},
-    {LOWER, {SETTING_SYNC_LIMIT, SETTING_SESSION_TIMEOUT}},
-    {LOWER, {SETTING_TICK_TIME, SETTING_SESSION_TIMEOUT}},
+    {LOWER, {SETTING_SYNC_LIMIT, SETTING_SESSION_TIMEOUT, NONE}},
+    {LOWER, {SETTING_TICK_TIME, SETTING_SESSION_TIMEOUT, NONE}},
+    {LOWER, {SETTING_TICK_TIME, SETTING_SYNC_LIMIT, SETTING_SESSION_TIMEOUT}},
     {RAISE, {SETTING_PACKET_MAX, NONE}},
     {LOWER, {SETTING_INIT_LIMIT, NONE}},
     {LOWER, {SETTING_NOTIFY_MAX, NONE}},
-    {SWITCH_ON, {SETTING_READ_ONLY_MODE, SETTING_CAN_BE_READ_ONLY}},
+    {SWITCH_ON, {SETTING_READ_ONLY_MODE, SETTING_CAN_BE_READ_ONLY, NONE}},
     {SWITCH_ON, {SETTING_RECONFIG_ENABLED, NONE}},
     {SWITCH_ON, {SETTING_EXTENDED_TYPES, NONE}},
     {SWITCH_ON, {SETTING_ENFORCE_QUOTA, NONE}},
@@ -405,7 +407,8 @@ static bool may_change_procedure(const struct reruns *reruns, const struct cause
 /* Chaos draws settings for each seed. */
 static bool is_tunable(const struct reruns *reruns)
 {
-    return expectation_is_missed(reruns->finding) && !reruns->scenario->has_chaos;
+    return expectation_is_missed(reruns->finding) && !reruns->scenario->has_chaos &&
+           !advice_rules_out_timeouts(advice_for(reruns->finding));
 }
 
 bool remedy_is_possible(const struct reruns *reruns, const struct causes *causes)

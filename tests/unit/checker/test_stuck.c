@@ -103,6 +103,7 @@ static void put_to_sleep(struct record *record, int32_t node, int64_t from_ns)
         if (row->node == node && row->seq > seq && row->time_ns < record->run.simulated_ns) {
             g_array_remove_index(record->observations, i);
             g_array_set_size(record->skippable, 0);
+            record_forget_index(record);
         }
     }
 }
