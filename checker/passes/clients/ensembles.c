@@ -10,6 +10,7 @@
 #include "checker/history/matching.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 
 struct ensemble {
     zxid_t version;
@@ -163,11 +164,9 @@ static int32_t operation_of_proposal(const struct history *history, zxid_t zxid)
 /* A leader writes down what it proposes.  If it comes back without the transaction and leads again, it puts that into force all the same. */
 static void gather_taken_over(const struct history *history, GArray *reconfigurations)
 {
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation *observation = &observation_at(history, i)->observation;
-        zxid_t version = observation->membership.version;
-        if (observation->type == OBSERVE_MEMBERSHIP && zxid_counter(version) != 0 &&
-            !is_among(reconfigurations, version)) {
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_MEMBERSHIP), ANY_NODE, ANY_TIME) {
+        zxid_t version = row->membership.version;
+        if (zxid_counter(version) != 0 && !is_among(reconfigurations, version)) {
             struct reconfiguration taken = {version, operation_of_proposal(history, version)};
             g_array_append_val(reconfigurations, taken);
         }

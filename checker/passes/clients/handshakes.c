@@ -4,6 +4,7 @@
  * A server that is behind mostly catches up before the first read, so answers alone show such a mistake only in few runs.
  */
 #include "checker/history/explain.h"
+#include "sim/record/queries.h"
 
 static void explain_understated(struct finding *finding, const struct observation_row *row)
 {
@@ -25,8 +26,7 @@ void pass_handshakes(struct history *history)
 {
     struct report *client = &history->reports[GUARANTEE_CLIENT_CONFORMANCE];
     struct report *server = &history->reports[GUARANTEE_SERVER_CONFORMANCE];
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation_row *row = observation_at(history, i);
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_UNDERSTATED, OBSERVE_ADMITTED), ANY_NODE, ANY_TIME) {
         if (row->observation.type == OBSERVE_UNDERSTATED && report_violation(client, "last-zxid-understated")) {
             explain_understated(client->finding, row);
         } else if (row->observation.type == OBSERVE_ADMITTED && report_violation(server, "client-ahead-of-server")) {

@@ -10,6 +10,7 @@
 #include "protocol/inventory.h"
 #include "protocol/node.h"
 #include "sim/base/text/plural.h"
+#include "sim/record/queries.h"
 
 #define NOTICED_NS (2 * (int64_t)NS_PER_SECOND)
 
@@ -261,13 +262,9 @@ void holdings_check_clients(const struct holdings *holdings)
 /* A server that is paused, or was just now, has not yet heard that its clients have gone. */
 static bool may_be_paused(const struct history *history, const struct observation_row *inventory)
 {
-    for (guint i = history->record->observations->len; i > 0; i--) {
-        const struct observation_row *row = observation_at(history, i - 1);
-        if (row->observation.type == OBSERVE_REACH && row->node == inventory->node) {
-            return row->reach.is_machine_sound == 0 || row->time_ns > inventory->time_ns - NOTICED_NS;
-        }
-    }
-    return false;
+    const struct observation_row *row =
+        last_observation(history->record, KINDS(OBSERVE_REACH), inventory->node, ANY_TIME);
+    return row != NULL && (row->reach.is_machine_sound == 0 || row->time_ns > inventory->time_ns - NOTICED_NS);
 }
 
 void holdings_check_watches(const struct holdings *holdings)
@@ -308,9 +305,8 @@ void holdings_check_memory(const struct holdings *holdings)
 void holdings_check_configurations(struct history *history)
 {
     struct report *report = &history->reports[GUARANTEE_DURABLE_SERVER_STATE];
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation_row *row = observation_at(history, i);
-        if (row->observation.type == OBSERVE_CONFIG_UNSAVED && report_violation(report, "configuration-not-saved")) {
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_CONFIG_UNSAVED), ANY_NODE, ANY_TIME) {
+        if (report_violation(report, "configuration-not-saved")) {
             finding_summary(report->finding, "A server did not write down the configuration that was in force.");
             finding_observation(report->finding, row, "would come back from a crash with an older one");
             finding_allowed(report->finding, "its disk has version %s",

@@ -10,6 +10,7 @@
 
 #include "checker/history/explain.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define ROUNDING_NS (10 * (int64_t)NS_PER_MS)
@@ -77,10 +78,8 @@ static void see(struct times *times, zxid_t zxid, int64_t time_ms, int32_t stat)
 
 static bool is_clock_set(const struct history *history, int32_t node, int64_t from_ns, int64_t until_ns)
 {
-    for (guint i = 0; i < history->record->faults->len; i++) {
-        const struct fault_row *fault = &g_array_index(history->record->faults, struct fault_row, i);
-        if (fault_is(fault->kind, FAULT_CLASS_CLOCK) && fault->node == node && fault->time_ns >= from_ns &&
-            fault->time_ns <= until_ns) {
+    EACH_FAULT (fault, history->record, ANY_KIND, node, between_ns(from_ns, until_ns)) {
+        if (fault_is(fault->kind, FAULT_CLASS_CLOCK)) {
             return true;
         }
     }

@@ -33,6 +33,7 @@
 #include "protocol/tree/path.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 
 struct watch {
     path_id path;
@@ -351,10 +352,9 @@ static bool was_reconfigured(const struct history *history, const struct watch *
         !bytes_equal(spec_path(history->spec, watch->path), bytes_of(PATH_CONFIG))) {
         return false;
     }
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation_row *row = observation_at(history, i);
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_MEMBERSHIP), ANY_NODE, ANY_TIME) {
         zxid_t version = row->observation.value[0];
-        if (row->observation.type == OBSERVE_MEMBERSHIP && zxid_counter(version) != 0 && version > watch->since) {
+        if (zxid_counter(version) != 0 && version > watch->since) {
             return row->seq < event->seq;
         }
     }

@@ -4,6 +4,7 @@
 #include "checker/history/explain.h"
 #include "protocol/wire/op.h"
 #include "sim/record/assertion.h"
+#include "sim/record/queries.h"
 #include "sim/record/remark.h"
 
 #define ROW(assertion, value, sentence) {#assertion, ASSERTION_IS_##value, sentence},
@@ -73,16 +74,15 @@ static enum guarantee_id guarantee_of(int64_t assertion)
 /* Skips assertions that only a later version knows. */
 void pass_conformance(struct history *history)
 {
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation *result = &observation_at(history, i)->observation;
-        if (result->type != OBSERVE_VISITED || result->visited.assertion < 0 ||
-            result->visited.assertion >= ASSERTION_COUNT) {
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_VISITED), ANY_NODE, ANY_TIME) {
+        const struct observation *result = &row->observation;
+        if (result->visited.assertion < 0 || result->visited.assertion >= ASSERTION_COUNT) {
             continue;
         }
         struct report *report = &history->reports[guarantee_of(result->visited.assertion)];
         report->checked++;
         if (result->visited.expected != result->visited.seen && report_violation(report, CHECK_CONFORMANCE)) {
-            explain_failure(report->finding, i, result);
+            explain_failure(report->finding, index_of_observation(history->record, row), result);
         }
     }
 }

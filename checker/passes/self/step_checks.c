@@ -1,5 +1,6 @@
 /* Reports failed step checks (sim/world/step_checks/step_checker.h) under the conformance of whoever took the step. */
 #include "checker/history/explain.h"
+#include "sim/record/queries.h"
 #include "sim/record/remark.h"
 #include "sim/record/step_check.h"
 #include "sim/world/fault.h"
@@ -85,10 +86,8 @@ static void report_undue_answer(struct history *history, guint index)
 
 static bool was_damaged(const struct history *history, const struct observation_row *row)
 {
-    for (guint i = 0; i < history->record->faults->len; i++) {
-        const struct fault_row *fault = &g_array_index(history->record->faults, struct fault_row, i);
-        bool harms_disk = fault_is(fault->kind, FAULT_DAMAGES_FILE | FAULT_REPLACES_DISK);
-        if (harms_disk && fault->node == row->node && fault->seq < row->seq) {
+    EACH_FAULT (fault, history->record, ANY_KIND, row->node, before_seq(row->seq)) {
+        if (fault_is(fault->kind, FAULT_DAMAGES_FILE | FAULT_REPLACES_DISK)) {
             return true;
         }
     }

@@ -11,6 +11,7 @@
 #include "checker/history/electorate.h"
 #include "checker/history/walk.h"
 #include "sim/base/text/order.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define SERVERS ELECTORATE_LISTS /* there are no more where lists differ */
@@ -323,17 +324,9 @@ static GTree *settings_of(const struct history *history, int32_t node, int64_t u
 {
     const struct record *record = history->record;
     GTree *settings = g_tree_new_full(order_string_keys, NULL, g_free, g_free);
-    uint64_t started = 0;
-    for (guint i = 0; i < record->observations->len; i = history_next_news(history, i)) {
-        const struct observation_row *row = observation_at(history, i);
-        bool starts = row->node == node && row->observation.type == OBSERVE_RECOVERED && row->time_ns <= until_ns;
-        started = starts ? row->seq : started;
-    }
-    for (guint i = 0; i < record->faults->len; i++) {
-        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
-        if (fault->kind != FAULT_CONFIGURE || fault->node != node || fault->seq > started) {
-            continue;
-        }
+    const struct observation_row *start = last_observation(record, KINDS(OBSERVE_RECOVERED), node, up_to_ns(until_ns));
+    uint64_t started = start == NULL ? 0 : start->seq;
+    EACH_FAULT (fault, record, KINDS(FAULT_CONFIGURE), node, before_seq(started + 1)) {
         if (changes_setting(record, fault)) {
             g_tree_replace(settings, record_copy(record, fault->setting), record_copy(record, fault->argument));
         }

@@ -7,6 +7,7 @@
  */
 
 #include "checker/history/explain.h"
+#include "sim/record/queries.h"
 #include "sim/record/record_release.h"
 #include "sim/world/exit_words.h"
 #include "sim/world/fault.h"
@@ -68,30 +69,19 @@ static unsigned harm_of(const struct fault_row *fault)
 /* A server that has never read its disk was given one that somebody else wrote. */
 static bool has_started(const struct history *history, const struct fault_row *exit)
 {
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation_row *row = observation_at(history, i);
-        if (row->seq > exit->seq) {
-            return false;
-        }
-        if (row->node == exit->node && row->observation.type == OBSERVE_RECOVERED) {
-            return true;
-        }
-    }
-    return false;
+    return first_observation(history->record, KINDS(OBSERVE_RECOVERED), exit->node, before_seq(exit->seq)) != NULL;
 }
 
 static bool has_unaccepted_epoch(const struct history *history, const struct fault_row *exit)
 {
     int64_t accepted = 0, current = 0;
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation_row *row = observation_at(history, i);
-        if (row->node == exit->node && row->seq < exit->seq) {
-            accepted = row->type == OBSERVE_EPOCH_ACCEPTED ? row->epoch_accepted.epoch : accepted;
-            accepted = row->type == OBSERVE_RECOVERED ? row->recovered.accepted_epoch : accepted;
-            current = row->type == OBSERVE_EPOCH_CURRENT ? row->epoch_current.epoch
-                      : row->type == OBSERVE_RECOVERED   ? 0
-                                                         : current;
-        }
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_RECOVERED, OBSERVE_EPOCH_ACCEPTED, OBSERVE_EPOCH_CURRENT),
+                      exit->node, before_seq(exit->seq)) {
+        accepted = row->type == OBSERVE_EPOCH_ACCEPTED ? row->epoch_accepted.epoch : accepted;
+        accepted = row->type == OBSERVE_RECOVERED ? row->recovered.accepted_epoch : accepted;
+        current = row->type == OBSERVE_EPOCH_CURRENT ? row->epoch_current.epoch
+                  : row->type == OBSERVE_RECOVERED   ? 0
+                                                     : current;
     }
     return current > accepted;
 }

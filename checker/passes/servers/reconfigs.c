@@ -13,6 +13,7 @@
 #include "checker/history/electorate.h"
 #include "checker/history/explain.h"
 #include "checker/history/walk.h"
+#include "sim/record/queries.h"
 
 struct member {
     uint64_t bit;
@@ -135,21 +136,12 @@ static void observe(void *context, const struct observation_row *row)
     }
 }
 
-static bool has_configurations(const struct history *history)
-{
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        if (observation_at(history, i)->observation.type == OBSERVE_MEMBERSHIP) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void pass_reconfigs(struct history *history)
 {
     static const struct walk walk = {.observation = observe};
     const GArray *nodes = history->record->nodes;
-    if (history->has_foreign || !has_configurations(history)) {
+    if (history->has_foreign ||
+        first_observation(history->record, KINDS(OBSERVE_MEMBERSHIP), ANY_NODE, ANY_TIME) == NULL) {
         return;
     }
     struct configurations all = {.history = history, .members = g_new0(struct member, nodes->len + 1)};

@@ -8,6 +8,7 @@
 #include "checker/history/explain.h"
 #include "checker/history/purges.h"
 #include "sim/record/program_facts.h"
+#include "sim/record/queries.h"
 #include "sim/record/restores.h"
 #include "sim/world/fault.h"
 
@@ -15,11 +16,8 @@
 static bool is_injected(const struct record *record, const struct observation_row *row)
 {
     bool is_damaged = false;
-    for (guint i = 0; i < record->faults->len; i++) {
-        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
-        if (fault->node == row->node && fault->seq < row->seq) {
-            is_damaged = fault_is(fault->kind, FAULT_DAMAGES_FILE) || (is_damaged && fault->kind != FAULT_WIPE_DISK);
-        }
+    EACH_FAULT (fault, record, ANY_KIND, row->node, before_seq(row->seq)) {
+        is_damaged = fault_is(fault->kind, FAULT_DAMAGES_FILE) || (is_damaged && fault->kind != FAULT_WIPE_DISK);
     }
     return is_damaged && row->bad_restore.source != RESTORE_PURGED && (row->bad_restore.signs & SIGN_OF_FILES) != 0;
 }
@@ -35,11 +33,10 @@ static bool is_covered(const struct record *record, const struct observation_row
 static bool spoils_newest(const struct record *record, const struct observation_row *failure)
 {
     zxid_t newest = 0, spoilt = 0;
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
-        if (row->node == failure->node && row->type == OBSERVE_SNAPSHOT_TAKEN && row < failure) {
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_SNAPSHOT_TAKEN, OBSERVE_BAD_RESTORE), failure->node, ANY_TIME) {
+        if (row->type == OBSERVE_SNAPSHOT_TAKEN && row < failure) {
             newest = MAX(newest, row->snapshot_taken.zxid);
-        } else if (row->node == failure->node && row->type == OBSERVE_BAD_RESTORE && row->time_ns == failure->time_ns) {
+        } else if (row->type == OBSERVE_BAD_RESTORE && row->time_ns == failure->time_ns) {
             spoilt = MAX(spoilt, row->bad_restore.snapshot);
         }
     }
@@ -111,14 +108,12 @@ void pass_restores(struct history *history)
 {
     struct report *report = &history->reports[GUARANTEE_DURABLE_SERVER_STATE];
     g_autoptr(GHashTable) texts = NULL;
-    for (guint i = 0; history->has_apache && i < history->record->observations->len;
-         i = history_next_news(history, i)) {
-        const struct observation_row *row = observation_at(history, i);
-        if (row->type == OBSERVE_BAD_RESTORE && !is_injected(history->record, row) &&
-            !is_covered(history->record, row) && report_violation(report, CHECK_BAD_RESTORE)) {
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_BAD_RESTORE), ANY_NODE, ANY_TIME) {
+        if (history->has_apache && !is_injected(history->record, row) && !is_covered(history->record, row) &&
+            report_violation(report, CHECK_BAD_RESTORE)) {
             texts = texts != NULL ? texts : fact_texts_of(history->record);
             const char *text = g_hash_table_lookup(texts, &row->bad_restore.text);
-            explain(history, report->finding, i, text == NULL ? "" : text);
+            explain(history, report->finding, index_of_observation(history->record, row), text == NULL ? "" : text);
         }
     }
 }

@@ -7,6 +7,7 @@
 
 #include "checker/history/explain.h"
 #include "protocol/wire/packet.h"
+#include "sim/record/queries.h"
 
 static void judge(struct history *history, const struct observation_row *row, zxid_t committed)
 {
@@ -43,10 +44,9 @@ static zxid_t last_committed(const struct history *history, guint index)
 
 void pass_truncations(struct history *history)
 {
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation_row *row = observation_at(history, i);
-        if (row->observation.type == OBSERVE_SYNC_SENT && row->sync_sent.method == PACKET_TRUNC) {
-            judge(history, row, last_committed(history, i));
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_SYNC_SENT), ANY_NODE, ANY_TIME) {
+        if (row->sync_sent.method == PACKET_TRUNC) {
+            judge(history, row, last_committed(history, index_of_observation(history->record, row)));
         }
     }
 }

@@ -8,16 +8,12 @@
 
 #include "checker/history/electorate.h"
 #include "checker/history/explain.h"
+#include "sim/record/queries.h"
 
 static bool is_reconfigured(const struct history *history)
 {
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        enum observation_type type = observation_at(history, i)->observation.type;
-        if (type == OBSERVE_MEMBERSHIP || type == OBSERVE_SERVER_LIST) {
-            return true;
-        }
-    }
-    return false;
+    return first_observation(history->record, KINDS(OBSERVE_MEMBERSHIP, OBSERVE_SERVER_LIST), ANY_NODE, ANY_TIME) !=
+           NULL;
 }
 
 static void report_ignored(struct history *history, const struct observation_row *row)
@@ -53,13 +49,10 @@ void pass_votes(struct history *history)
     }
     struct electorate electorate;
     electorate_init(&electorate, history->record);
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation_row *row = observation_at(history, i);
-        const struct observation *said = &row->observation;
-        if (said->type == OBSERVE_IGNORED) {
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_IGNORED, OBSERVE_UNCONVINCED), ANY_NODE, ANY_TIME) {
+        if (row->type == OBSERVE_IGNORED) {
             report_ignored(history, row);
-        } else if (said->type == OBSERVE_UNCONVINCED &&
-                   electorate_holds(&electorate, (uint64_t)said->unconvinced.servers)) {
+        } else if (electorate_holds(&electorate, (uint64_t)row->unconvinced.servers)) {
             report_unconvinced(history, row);
         }
     }

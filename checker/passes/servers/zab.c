@@ -16,6 +16,7 @@
 #include "checker/history/queued_commits.h"
 #include "checker/history/tree_listing.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define SERVERS_MAX 64
@@ -173,11 +174,8 @@ static void report_mismatch(struct history *history, int32_t observation, const 
 
 static void check_mismatches(struct history *history)
 {
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation *said = &observation_at(history, i)->observation;
-        if (said->type == OBSERVE_DIGEST_MISMATCH) {
-            report_mismatch(history, (int32_t)i, said->value);
-        }
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_DIGEST_MISMATCH), ANY_NODE, ANY_TIME) {
+        report_mismatch(history, (int32_t)index_of_observation(history->record, row), row->value);
     }
 }
 
