@@ -4,6 +4,7 @@
 #include "checker/passes/applications/recipes_internal.h"
 #include "protocol/node.h"
 #include "sim/base/text/plural.h"
+#include "sim/record/queries.h"
 
 static void client_is_gone(struct scan *scan, int32_t client)
 {
@@ -30,11 +31,8 @@ void barriers_session_ended(struct scan *scan, int64_t session)
 /* A client that has lost its session begins its round anew. */
 static bool lost_its_session(const struct scan *scan, int32_t client, uint64_t from_seq, uint64_t until_seq)
 {
-    const GArray *sessions = scan->history->record->sessions;
-    for (guint i = 0; i < sessions->len; i++) {
-        const struct session_row *row = &g_array_index(sessions, struct session_row, i);
-        if (row->client == client && row->seq > from_seq && row->seq < until_seq &&
-            session_state_is_over((enum session_state)row->state)) {
+    EACH_SESSION (row, scan->history->record, ANY_KIND, client, between_seqs(from_seq, until_seq)) {
+        if (session_state_is_over((enum session_state)row->state)) {
             return true;
         }
     }

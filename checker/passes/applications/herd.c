@@ -8,6 +8,7 @@
 #include "protocol/base/hash.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 
 #define WOKEN_CITED 3
 
@@ -67,11 +68,7 @@ static void count_woken(const struct history *history, struct herd *herd)
     const struct record *record = history->record;
     int32_t *last = index_array(record->nodes->len);
     guint event = 0;
-    for (guint i = 0; i < record->observations->len; i = history_next_news(history, i)) {
-        const struct observation_row *row = observation_at(history, i);
-        if (row->observation.type != OBSERVE_NOTIFIED) {
-            continue;
-        }
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_NOTIFIED), ANY_NODE, ANY_TIME) {
         for (; event < record->events->len; event++) {
             const struct event_row *next = &g_array_index(record->events, struct event_row, event);
             if (next->seq > row->seq) {
@@ -81,7 +78,8 @@ static void count_woken(const struct history *history, struct herd *herd)
         }
         if (last[row->node] != NO_INDEX) {
             struct pool_text path = g_array_index(record->events, struct event_row, last[row->node]).path;
-            const struct count_change change = {row->seq, woken_at(herd, record_octets(record, path)), 0, i};
+            const struct count_change change = {row->seq, woken_at(herd, record_octets(record, path)), 0,
+                                                index_of_observation(record, row)};
             g_array_append_vals(herd->changes, &change, 1);
         }
     }
@@ -144,12 +142,11 @@ static void cite_deletion(const struct history *history, struct finding *finding
 {
     const struct record *record = history->record;
     int64_t from_ns = RECORD_NEVER, count = 0;
-    for (guint i = record->operations->len; i-- > 0 && from_ns == RECORD_NEVER;) {
-        const struct operation_row *row = operation_at(history, i);
-        if (row->opcode == OP_DELETE && row->outcome == OUTCOME_OK && row->invoked_ns < until_ns &&
-            bytes_equal(record_octets(record, row->path), path)) {
-            finding_cite(finding, EVIDENCE_OPERATION, i, "deleted it");
+    EACH_OPERATION_BACKWARDS (row, record, KINDS(OP_DELETE), ANY_NODE, up_to_ns(until_ns - 1)) {
+        if (row->outcome == OUTCOME_OK && bytes_equal(record_octets(record, row->path), path)) {
+            finding_cite(finding, EVIDENCE_OPERATION, index_of_operation(record, row), "deleted it");
             from_ns = row->invoked_ns;
+            break;
         }
     }
     guint first[WOKEN_CITED];

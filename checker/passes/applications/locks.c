@@ -1,6 +1,7 @@
 /* Locks and leaders: who believes to hold one, with which token, and who waits for it. */
 #include "checker/passes/applications/recipes_internal.h"
 #include "protocol/client/client.h"
+#include "sim/record/queries.h"
 
 #define ABANDONED_NS (INT64_C(60) * (int64_t)NS_PER_SECOND)
 
@@ -50,22 +51,12 @@ static void report_abandoned(struct scan *scan, int32_t number, const struct gro
 static int64_t waiting_since(const struct history *history, int32_t node, int64_t now)
 {
     const struct record *record = history->record;
+    const struct session_row *expiry = last_session(record, KINDS(SESSION_EXPIRED), node, up_to_ns(now - 1));
     int64_t since = RECORD_NEVER;
-    guint next = 0;
-    for (guint i = 0; i <= record->sessions->len; i++) {
-        const struct session_row *state =
-            i < record->sessions->len ? &g_array_index(record->sessions, struct session_row, i) : NULL;
-        if (state != NULL && (state->client != node || state->state != SESSION_EXPIRED || state->time_ns >= now)) {
-            continue;
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_WAITING), node, up_to_ns(now)) {
+        if (expiry == NULL || row->seq > expiry->seq) {
+            since = MIN(since, row->time_ns);
         }
-        for (; next < record->observations->len && (state == NULL || observation_at(history, next)->seq < state->seq);
-             next++) {
-            const struct observation_row *row = observation_at(history, next);
-            if (row->node == node && row->observation.type == OBSERVE_WAITING && row->time_ns <= now) {
-                since = MIN(since, row->time_ns);
-            }
-        }
-        since = state == NULL ? since : RECORD_NEVER;
     }
     return since;
 }

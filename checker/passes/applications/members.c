@@ -8,6 +8,7 @@
 #include "checker/passes/applications/before.h"
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define CONVERGED_NS (INT64_C(60) * (int64_t)NS_PER_SECOND)
@@ -212,24 +213,18 @@ static void update_all(const struct scan *scan, struct group *group, int64_t now
 
 /* ---- the walk ------------------------------------------------------------------------------------------------------ */
 
-static bool is_about_groups(const struct observation_row *row)
-{
-    return row->observation.type == OBSERVE_GROUP_JOINED || row->observation.type == OBSERVE_GROUP_LEFT ||
-           row->observation.type == OBSERVE_GROUP_VIEWED;
-}
+#define ABOUT_GROUPS KINDS(OBSERVE_GROUP_JOINED, OBSERVE_GROUP_LEFT, OBSERVE_GROUP_VIEWED)
 
 /* Which node is which member of a group; false when there is no group at all. */
 static bool find_members(struct scan *scan)
 {
-    const struct record *record = scan->history->record;
     bool found = false;
-    for (guint i = 0; i < record->observations->len; i = history_next_news(scan->history, i)) {
-        const struct observation_row *row = observation_at(scan->history, i);
+    EACH_OBSERVATION (row, scan->history->record, ABOUT_GROUPS, ANY_NODE, ANY_TIME) {
         if (row->observation.type == OBSERVE_GROUP_JOINED && row->observation.value[1] >= 0 &&
             row->observation.value[1] < MEMBERS_MAX) {
             group_at(scan, row->observation.value[0])->members[row->observation.value[1]].node = row->node;
         }
-        found = found || is_about_groups(row);
+        found = true;
     }
     return found;
 }
@@ -288,11 +283,7 @@ static void walk(struct scan *scan)
 {
     const struct record *record = scan->history->record;
     guint fault = 0;
-    for (guint i = 0; i < record->observations->len; i = history_next_news(scan->history, i)) {
-        const struct observation_row *row = observation_at(scan->history, i);
-        if (!is_about_groups(row)) {
-            continue;
-        }
+    EACH_OBSERVATION (row, record, ABOUT_GROUPS, ANY_NODE, ANY_TIME) {
         for (; fault < record->faults->len; fault++) {
             const struct fault_row *next = &g_array_index(record->faults, struct fault_row, fault);
             if (next->seq > row->seq) {
@@ -300,7 +291,7 @@ static void walk(struct scan *scan)
             }
             process_ended(scan, next);
         }
-        look_at(scan, i);
+        look_at(scan, index_of_observation(record, row));
     }
     for (; fault < record->faults->len; fault++) {
         process_ended(scan, &g_array_index(record->faults, struct fault_row, fault));

@@ -5,6 +5,7 @@
 #include "checker/passes/applications/recipes_internal.h"
 #include "protocol/recipes/applications.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/record/recipe_kind.h"
 
 #define FORGOTTEN_NS (INT64_C(60) * (int64_t)NS_PER_SECOND)
@@ -179,10 +180,8 @@ void once_read_counter(struct scan *scan, const struct observation_row *row, int
 /* Marks the groups that have so few clients that all of them are masters, or submit. */
 static void find_groups_without_workers(struct scan *scan)
 {
-    for (guint i = 0; i < scan->history->record->observations->len; i++) {
-        const struct observation_row *row = row_at(scan, i);
-        if (row->type == OBSERVE_RECIPE && row->recipe.kind == RECIPE_KIND_MASTER_WORKER &&
-            row->recipe.clients < MASTER_WORKER_CLIENTS_LEAST) {
+    EACH_OBSERVATION (row, scan->history->record, KINDS(OBSERVE_RECIPE), ANY_NODE, ANY_TIME) {
+        if (row->recipe.kind == RECIPE_KIND_MASTER_WORKER && row->recipe.clients < MASTER_WORKER_CLIENTS_LEAST) {
             recipes_group(scan, row->recipe.group)->has_no_workers = true;
         }
     }

@@ -3,6 +3,7 @@
 
 #include "checker/passes/applications/recipes_internal.h"
 #include "protocol/node.h"
+#include "sim/record/queries.h"
 
 #define OFTEN 10 /* a client that has read so many times goes on */
 
@@ -131,15 +132,9 @@ void registers_look_at(struct registers *registers, const struct observation_row
 /* Its client has had a connection all the while. */
 static bool is_connected_since(const struct history *history, int32_t client, int64_t time_ns)
 {
-    const GArray *sessions = history->record->sessions;
-    for (guint i = sessions->len; i > 0; i--) {
-        const struct session_row *row = &g_array_index(sessions, struct session_row, i - 1);
-        if (row->client == client) {
-            return row->state == SESSION_CONNECTED && row->time_ns < time_ns &&
-                   !process_ended_since(history, client, row->seq);
-        }
-    }
-    return false;
+    const struct session_row *row = last_session(history->record, ANY_KIND, client, ANY_TIME);
+    return row != NULL && row->state == SESSION_CONNECTED && row->time_ns < time_ns &&
+           !process_ended_since(history, client, row->seq);
 }
 
 /* Whoever reads again and again does so after the heal, too: a cache that has become invalid is filled again. */

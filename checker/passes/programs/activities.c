@@ -3,6 +3,7 @@
 #include "checker/passes/programs/inspect.h"
 #include "protocol/wire/op.h"
 #include "sim/base/text/number_table.h"
+#include "sim/record/queries.h"
 
 struct activity_reader {
     const struct record *record;
@@ -77,10 +78,8 @@ static GArray *read_activities(const struct record *record, GHashTable *texts, b
     GArray *all = g_array_new(FALSE, FALSE, sizeof(struct activity));
     struct activity_reader self = {.record = record, .texts = texts, .keeps_failures = keeps_failures};
     const struct observation_row *origin = NULL;
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        if (row->node < 0 ||
-            (row->type != OBSERVE_PROGRAM_FACT && row->type != OBSERVE_ACQUIRED && row->type != OBSERVE_LEADING)) {
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_PROGRAM_FACT, OBSERVE_ACQUIRED, OBSERVE_LEADING), ANY_NODE, ANY_TIME) {
+        if (row->node < 0) {
             continue;
         }
         struct activity activity = {.kind = ACTIVITY_ROLE,

@@ -16,6 +16,7 @@
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
 #include "sim/base/text/number_table.h"
+#include "sim/record/queries.h"
 
 #define LAST_WORD_NS ((int64_t)NS_PER_MS)     /* output right before it lets go is no work */
 #define TELLING_NS (200 * (int64_t)NS_PER_MS) /* a client may need so long to tell the program */
@@ -319,13 +320,8 @@ static bool has_stopped_early(const struct record *record, const struct hold *ho
         hold->ended_ns - use->latest_ns < (hold->has_let_go ? 0 : pause_ns + STEP_NS)) {
         return false;
     }
-    for (guint i = 0; i < record->sessions->len; i++) {
-        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
-        if (row->client == hold->began->node && ABS(row->time_ns - use->latest_ns) <= pause_ns) {
-            return false;
-        }
-    }
-    return true;
+    const struct row_range around = between_ns(use->latest_ns - pause_ns, use->latest_ns + pause_ns);
+    return first_session(record, ANY_KIND, hold->began->node, around) == NULL;
 }
 
 static bool do_others_write_there(const struct record *record, const struct operation_row *write)
@@ -344,12 +340,8 @@ static bool do_others_write_there(const struct record *record, const struct oper
 static bool was_held_up(const struct record *record, const struct observation_row *from,
                         const struct observation_row *until)
 {
-    for (guint i = 0; i < record->sessions->len; i++) {
-        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
-        if (row->client == from->node && row->state == SESSION_CONNECTED && row->seq > from->seq &&
-            row->seq < until->seq) {
-            return true;
-        }
+    if (first_session(record, KINDS(SESSION_CONNECTED), from->node, between_seqs(from->seq, until->seq)) != NULL) {
+        return true;
     }
     for (guint i = 0; i < record->operations->len; i++) {
         const struct operation_row *row = record_operation_at(record, i);
@@ -593,13 +585,7 @@ static void note_doubts(const struct holders *self)
 
 static bool declares_holders(const struct record *record)
 {
-    for (guint i = 0; i < record->observations->len; i++) {
-        enum observation_type type = g_array_index(record->observations, struct observation_row, i).type;
-        if (type == OBSERVE_ACQUIRED || type == OBSERVE_LEADING) {
-            return true;
-        }
-    }
-    return false;
+    return first_observation(record, KINDS(OBSERVE_ACQUIRED, OBSERVE_LEADING), ANY_NODE, ANY_TIME) != NULL;
 }
 
 void inspect_holders(const struct inspection *inspection)

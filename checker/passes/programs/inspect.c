@@ -1,6 +1,7 @@
 #include "checker/passes/programs/inspect.h"
 
 #include "checker/passes/programs/versions.h"
+#include "sim/record/queries.h"
 #include "sim/record/statements.h"
 #include "sim/syntax/call_site.h"
 #include "sim/syntax/rule.h"
@@ -90,8 +91,8 @@ struct report *inspection_warn(const struct inspection *inspection, enum inferre
 
 bool programs_form_cluster(const struct record *record)
 {
-    for (guint i = 0; i < record->observations->len; i++) {
-        if (fact_is(record_observation_at(record, i), FACT_MEETS)) {
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_PROGRAM_FACT), ANY_NODE, ANY_TIME) {
+        if (fact_is(row, FACT_MEETS)) {
             return true;
         }
     }
@@ -123,8 +124,7 @@ static void inspect_failures(const struct inspection *inspection)
 {
     const struct record *record = inspection->record;
     g_autofree const struct observation_row **failed = g_new0(const struct observation_row *, record->nodes->len + 1);
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_PROGRAM_FACT), ANY_NODE, ANY_TIME) {
         if (fact_is(row, FACT_ASSERTION) && row->program_fact.a != 0) {
             inspection_count(inspection, INFERRED_ASSERTIONS);
         } else if (fact_is(row, FACT_FAILED_ASSERTION)) {

@@ -5,6 +5,7 @@
 #include "checker/passes/programs/possessions.h"
 #include "checker/passes/programs/series.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 
 #define MS ((int64_t)NS_PER_MS)
 #define SECOND ((int64_t)NS_PER_SECOND)
@@ -16,8 +17,7 @@
 static int64_t count_facts(const struct record *record, const char *program, enum fact_kind kind)
 {
     int64_t count = 0;
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_PROGRAM_FACT), ANY_NODE, ANY_TIME) {
         count += fact_is(row, kind) && (kind != FACT_POLLS || row->program_fact.a != 0) &&
                  node_has_role(record, (guint)row->node, program);
     }

@@ -11,6 +11,7 @@
 #include "protocol/vocabulary.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 
 #define PAUSE_NS (5 * (int64_t)NS_PER_SECOND) /* between two attempts, at the least */
 
@@ -22,11 +23,6 @@ const char *losses_last_request(const struct inspection *inspection, int32_t nod
         g_string_printf(text, " Its last request was for %s.", inspection_request(inspection, row, finding));
     }
     return finding_take(finding, text);
-}
-
-static guint index_of(const struct record *record, const struct operation_row *row)
-{
-    return (guint)(row - record_operation_at(record, 0));
 }
 
 static bool is_alike(const struct record *record, const struct operation_row *one, const struct operation_row *other)
@@ -79,10 +75,8 @@ static struct repair_attempts attempts_since(const struct inspection *inspection
         }
     }
     g_autofree char *path = record_copy(record, lost->path), *prefix = g_strconcat(path, " (", NULL);
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
-        if (fact_is(row, FACT_CALL_FAILS) && row->node == lost->client && row->time_ns >= from_ns &&
-            losses_can_replace((int32_t)row->program_fact.a, lost) &&
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_PROGRAM_FACT), lost->client, since_ns(from_ns)) {
+        if (fact_is(row, FACT_CALL_FAILS) && losses_can_replace((int32_t)row->program_fact.a, lost) &&
             g_str_has_prefix(fact_text(inspection->texts, row), prefix)) {
             count_attempt(&all, row->time_ns);
             if (all.sent == NULL || row->seq > call_of(record, all.sent)->returned_seq) {
@@ -157,7 +151,7 @@ static bool explain_attempt(const struct shortfall *self, struct finding *findin
     const struct record *record = self->inspection->record;
     const struct operation_row *lost = record_operation_at(record, self->loss->operation);
     const struct repair_attempts attempt =
-        attempts_since(self->inspection, lost, index_of(record, lost) + 1, self->loss->time_ns);
+        attempts_since(self->inspection, lost, index_of_operation(record, lost) + 1, self->loss->time_ns);
     if (attempt.count == 0) {
         return false;
     }
@@ -170,11 +164,11 @@ static bool explain_attempt(const struct shortfall *self, struct finding *findin
         finding, "%s %s %s, and lost that %s. It tried to %s it again%s, and %s", finding_name(finding, lost->client),
         makes ? "made" : "watched", inspection_request(self->inspection, lost, finding),
         makes ? "znode with its session" : "watch with a connection", verb, line, result_of(attempt, finding));
-    finding_operation(finding, index_of(record, lost));
+    finding_operation(finding, index_of_operation(record, lost));
     finding_moment(finding, lost->client, self->loss->time_ns, "%s",
                    makes ? "loses that znode with its session" : "drops that watch");
     if (call != NULL) {
-        finding_operation(finding, index_of(record, attempt.sent));
+        finding_operation(finding, index_of_operation(record, attempt.sent));
     } else {
         g_autoptr(GString) error = g_string_new(NULL);
         explain_error(error, (int32_t)attempt.unsent->program_fact.b);
@@ -189,23 +183,18 @@ static bool explain_new_client(const struct loss_of_possession *loss, struct fin
 {
     const struct record *record = finding->record;
     const struct observation_row *start = NULL;
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
-        bool starts = row->type == OBSERVE_CALL_QUEUED && row->call_queued.call == 0;
-        start = starts && row->node == loss->node && row->time_ns >= loss->time_ns ? row : start;
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_CALL_QUEUED), loss->node, since_ns(loss->time_ns)) {
+        start = row->call_queued.call == 0 ? row : start;
     }
-    for (guint i = 0; start != NULL && i < record->sessions->len; i++) {
-        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
-        start = row->client == loss->node && row->state == SESSION_EXPIRED && row->seq > start->seq ? NULL : start;
+    if (start == NULL || first_session(record, KINDS(SESSION_EXPIRED), loss->node, after_seq(start->seq)) != NULL) {
+        return false;
     }
-    if (start != NULL) {
-        mark_attempt(finding, REPAIR_GIVEN_UP);
-        finding_summary(finding, "%s lost its connection. It tried to connect again, and gave up.",
-                        finding_name(finding, loss->node));
-        finding_moment(finding, loss->node, loss->time_ns, "loses its connection");
-        finding_moment(finding, loss->node, start->time_ns, "begins its last attempt to connect");
-    }
-    return start != NULL;
+    mark_attempt(finding, REPAIR_GIVEN_UP);
+    finding_summary(finding, "%s lost its connection. It tried to connect again, and gave up.",
+                    finding_name(finding, loss->node));
+    finding_moment(finding, loss->node, loss->time_ns, "loses its connection");
+    finding_moment(finding, loss->node, start->time_ns, "begins its last attempt to connect");
+    return true;
 }
 
 /* ---- ephemeral znodes ---- */
@@ -213,7 +202,7 @@ static bool explain_new_client(const struct loss_of_possession *loss, struct fin
 /* The place of a write among the transactions, or NO_INDEX if it had no effect. */
 static int32_t place_of(const struct history *history, const struct operation_row *row)
 {
-    guint call = index_of(history->record, call_of(history->record, row));
+    guint call = index_of_operation(history->record, call_of(history->record, row));
     return history_took_effect(history, call) ? history->change_made[call] : NO_INDEX;
 }
 
@@ -254,7 +243,7 @@ static const struct operation_row *meeting_of(const struct record *record, const
 {
     const struct fault_row *end =
         process_next_end(record, made->client, call_of(record, made)->invoked_seq, UINT64_MAX);
-    for (guint i = index_of(record, made); i < record->operations->len; i++) {
+    for (guint i = index_of_operation(record, made); i < record->operations->len; i++) {
         const struct operation_row *row = record_operation_at(record, i);
         if (call_of(record, row)->invoked_seq > end->seq && is_alike(record, row, made) &&
             (row->error == ZNODEEXISTS || call_has_succeeded(record, row))) {
@@ -288,9 +277,9 @@ static void explain_restart(const struct inspection *inspection, const struct op
             "never makes another.",
             name, met->opcode == OP_SET_DATA ? "wrote to" : "found", inspection_request(inspection, met, finding));
     }
-    finding_operation(finding, index_of(record, made));
+    finding_operation(finding, index_of_operation(record, made));
     if (met != NULL) {
-        finding_operation(finding, index_of(record, met));
+        finding_operation(finding, index_of_operation(record, met));
     }
 }
 
@@ -300,7 +289,7 @@ static bool is_given_up(const struct record *record, const struct operation_row 
     struct bytes path = record_octets(record, made->result_path.length > 0 ? made->result_path : made->path);
     const struct fault_row *end =
         process_next_end(record, made->client, call_of(record, made)->invoked_seq, UINT64_MAX);
-    for (guint i = index_of(record, made) + 1; i < record->operations->len; i++) {
+    for (guint i = index_of_operation(record, made) + 1; i < record->operations->len; i++) {
         const struct operation_row *row = record_operation_at(record, i);
         if (row->opcode == OP_DELETE && row->client == made->client &&
             bytes_equal(record_octets(record, row->path), path)) {
@@ -369,7 +358,7 @@ static void explain_ephemeral(const struct shortfall *self, const struct operati
         finding_summary(finding, "%s tried to make %s, and %s. It never tries again, although the znode is missing.",
                         name, what, row->error == ZNODEEXISTS ? "found it there" : "got an error");
     }
-    finding_operation(finding, index_of(record, row));
+    finding_operation(finding, index_of_operation(record, row));
 }
 
 /* ---- all habits ---- */

@@ -4,6 +4,7 @@
 #include "checker/passes/programs/guarded.h"
 #include "checker/passes/programs/series.h"
 #include "sim/base/text/number_table.h"
+#include "sim/record/queries.h"
 
 #define LASTING_SHARE 4 /* Recurring work spans at least a quarter of its usual time. */
 #define PACE_FACTOR 2   /* Its mean pause may differ so much from the usual one. */
@@ -14,8 +15,7 @@ GArray *seen_calls_of(const struct record *record)
 {
     GArray *calls = g_array_new(FALSE, FALSE, sizeof(struct seen_site));
     g_autoptr(GHashTable) texts = fact_texts_of(record), known = number_table_new(NULL);
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_PROGRAM_FACT), ANY_NODE, ANY_TIME) {
         if (fact_is(row, FACT_CALL) && number_table_add(known, row->program_fact.text)) {
             struct seen_site call = {call_site_parse(fact_text(texts, row)), .hash = row->program_fact.text};
             g_array_append_val(calls, call);

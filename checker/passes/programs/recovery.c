@@ -12,6 +12,7 @@
 #include "checker/passes/programs/recurrence.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/record/remark.h"
 #include "sim/record/statements.h"
 #include "sim/syntax/routine.h"
@@ -36,8 +37,7 @@ struct recovery_check {
 static bool find_settled(struct recovery_check *self, const struct record *record)
 {
     g_autofree bool *is_settled = g_new0(bool, record->nodes->len + 1);
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_PROGRAM_FACT), ANY_NODE, ANY_TIME) {
         if (fact_is(row, FACT_AT_END) || fact_is(row, FACT_EXITS)) {
             self->runs[row->node] = fact_is(row, FACT_AT_END);
             is_settled[row->node] =
@@ -120,12 +120,8 @@ static void cite_waiting(struct finding *finding, int32_t node, int64_t time_ns,
 /* A handle whose session has ended never connects again, however often the program calls it. */
 static void cite_lost_session(struct finding *finding, const struct loss_of_possession *loss)
 {
-    const struct session_row *end = NULL;
-    for (guint i = 0; i < finding->record->sessions->len && end == NULL; i++) {
-        const struct session_row *row = &g_array_index(finding->record->sessions, struct session_row, i);
-        bool ends = row->state == SESSION_EXPIRED || row->state == SESSION_CLOSED;
-        end = ends && row->client == loss->node && row->time_ns >= loss->time_ns ? row : NULL;
-    }
+    const struct session_row *end =
+        first_session(finding->record, KINDS(SESSION_EXPIRED, SESSION_CLOSED), loss->node, since_ns(loss->time_ns));
     if (end == NULL) {
         finding_moment(finding, loss->node, loss->time_ns, "%s", wordings[HABIT_SESSIONS].loses);
     } else {
@@ -167,8 +163,8 @@ static bool is_same_call(const struct record *record, int64_t index, const struc
 static void credit_withdrawals(struct recovery_check *self)
 {
     const struct record *record = self->inspection->record;
-    for (guint i = 0; i < record->observations->len; i = record_next_news(record, i)) {
-        const struct operation_row *call = remark_read_withdrawal(record, record_observation_at(record, i));
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_REMARK), ANY_NODE, ANY_TIME) {
+        const struct operation_row *call = remark_read_withdrawal(record, row);
         g_autofree char *role = call == NULL ? NULL : node_role(record, (guint)call->client);
         if (role == NULL || !g_str_equal(role, self->role)) {
             continue;

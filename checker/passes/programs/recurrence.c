@@ -9,6 +9,7 @@
 #include "checker/passes/programs/queues.h"
 #include "checker/passes/programs/series.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/record/statements.h"
 
 #define MS ((int64_t)NS_PER_MS)
@@ -275,16 +276,12 @@ static bool has_no_child_to_read(const struct recurrence *self, const struct sto
     g_autofree char *child = record_copy(self->record, stop->last->operation->path);
     g_autofree char *parent = g_path_get_dirname(child != NULL ? child : "");
     guint lists = 0, empty = 0;
-    for (guint i = 0; i < self->record->operations->len; i++) {
-        const struct operation_row *row = record_operation_at(self->record, i);
-        if (row->client == stop->last->node && row->invoked_ns >= self->settled.from_ns) {
-            g_autofree char *path = record_copy(self->record, row->path);
-            g_autofree char *children = record_copy(self->record, row->children);
-            bool is_list =
-                row->outcome == OUTCOME_OK && g_strcmp0(path, parent) == 0 && opcode_lists_children(row->opcode);
-            lists += is_list;
-            empty += is_list && (children == NULL || *children == '\0');
-        }
+    EACH_OPERATION (row, self->record, ANY_KIND, stop->last->node, since_ns(self->settled.from_ns)) {
+        g_autofree char *path = record_copy(self->record, row->path);
+        g_autofree char *children = record_copy(self->record, row->children);
+        bool is_list = row->outcome == OUTCOME_OK && g_strcmp0(path, parent) == 0 && opcode_lists_children(row->opcode);
+        lists += is_list;
+        empty += is_list && (children == NULL || *children == '\0');
     }
     return lists > 0 && empty == lists;
 }

@@ -5,6 +5,7 @@
 #include "checker/history/requests.h"
 #include "checker/passes/rules/final_value.h"
 #include "sim/base/text/order.h"
+#include "sim/record/queries.h"
 #include "sim/record/statements.h"
 #include "sim/world/fault.h"
 
@@ -54,9 +55,8 @@ static bool has_any_success(const struct history *history)
 
 static bool is_down_at_end(const struct record *record, guint node)
 {
-    for (guint i = record->faults->len; i-- > 0;) {
-        const struct fault_row *fault = &g_array_index(record->faults, struct fault_row, i);
-        if (fault->node == (int32_t)node && fault_changes_life(fault->kind)) {
+    EACH_FAULT_BACKWARDS (fault, record, ANY_KIND, node, ANY_TIME) {
+        if (fault_changes_life(fault->kind)) {
             return fault->kind != FAULT_RESTART;
         }
     }

@@ -12,6 +12,7 @@
 #include "checker/timeline/outage.h"
 #include "checker/timeline/timeline.h"
 #include "sim/base/text/plural.h"
+#include "sim/record/queries.h"
 #include "sim/record/statements.h"
 
 /* Whether a request was under way that the measure might have counted. */
@@ -48,9 +49,8 @@ static bool has_connection(const struct record *record, struct period period, bo
 static bool seeks_connection(const struct record *record, struct period period)
 {
     g_autofree bool *is_known = g_new0(bool, record->nodes->len);
-    for (guint i = record->sessions->len; i > 0; i--) {
-        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i - 1);
-        if (row->time_ns <= period.until_ns && !is_known[row->client]) {
+    EACH_SESSION_BACKWARDS (row, record, ANY_KIND, ANY_NODE, up_to_ns(period.until_ns)) {
+        if (!is_known[row->client]) {
             if (row->state == SESSION_CONNECTING || row->state == SESSION_DISCONNECTED) {
                 return true;
             }
@@ -221,13 +221,9 @@ static int64_t request_in(const struct record *record, const struct measurement 
 /* When the first server began to look for a leader within that time. */
 static int64_t election_ns(const struct record *record, struct period period)
 {
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
-        if (said->type == OBSERVE_LOOKING && period_has(period, said->time_ns)) {
-            return said->time_ns;
-        }
-    }
-    return period.until_ns;
+    const struct observation_row *said =
+        first_observation(record, KINDS(OBSERVE_LOOKING), ANY_NODE, between_ns(period.from_ns, period.until_ns));
+    return said == NULL ? period.until_ns : said->time_ns;
 }
 
 /* Elections are measured as means, and leaders are counted.  The longest time without a quorum stands for them.  The

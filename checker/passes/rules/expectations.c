@@ -7,6 +7,7 @@
 #include "checker/timeline/downtime.h"
 #include "protocol/wire/jute.h"
 #include "sim/base/text/json.h"
+#include "sim/record/queries.h"
 #include "sim/record/remark.h"
 #include "sim/record/statements.h"
 #include "sim/syntax/inspection.h"
@@ -120,14 +121,11 @@ static void judge_znode(const struct expected *expected, struct report *report)
 {
     const struct record *record = report->record;
     const struct observation_row *row = NULL;
-    guint index = 0;
     int64_t path_hash = expected_hash(bytes_of(expected->path));
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
-        if (said->observation.type == OBSERVE_FINAL_ZNODE && said->final_znode.path_hash == path_hash &&
+    EACH_OBSERVATION (said, record, KINDS(OBSERVE_FINAL_ZNODE), ANY_NODE, ANY_TIME) {
+        if (said->final_znode.path_hash == path_hash &&
             (row == NULL || said->final_znode.zxid > row->final_znode.zxid)) { /* the server is further ahead */
             row = said;
-            index = i;
         }
     }
     if (row == NULL) {
@@ -140,7 +138,7 @@ static void judge_znode(const struct expected *expected, struct report *report)
     }
     bool exists = row->final_znode.exists != 0;
     bool is_met = expected_is_met_by_znode(expected, &row->observation);
-    g_autoptr(GString) data = remark_find(record, index, REMARK_SEEN);
+    g_autoptr(GString) data = remark_find(record, index_of_observation(record, row), REMARK_SEEN);
     g_autofree char *seen =
         !exists ? g_strdup("it is absent")
                 : g_strdup_printf("it has %s and %" G_GINT64_FORMAT " %s", data == NULL ? "data" : data->str,

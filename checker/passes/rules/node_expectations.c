@@ -8,6 +8,7 @@
 #include "protocol/vocabulary.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/world/exit_words.h"
 #include "sim/world/fault.h"
 
@@ -33,9 +34,8 @@ static int32_t node_in_old_history(const struct record *record, const char *word
 static int32_t node_of(const struct record *record, const struct expected *expected)
 {
     int64_t hash = expected_hash(bytes_of(expected->node));
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        if (row->type == OBSERVE_NAMED && row->named.hash == hash) {
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_NAMED), ANY_NODE, ANY_TIME) {
+        if (row->named.hash == hash) {
             return row->node;
         }
     }
@@ -96,10 +96,8 @@ static void add_gap(GString *harm, const struct record *record, const struct eff
                     const struct operation_row *watch, const struct effect *change)
 {
     g_autofree char *path = record_copy(record, watch->path);
-    for (guint i = 0; i < record->sessions->len; i++) {
-        const struct session_row *state = &g_array_index(record->sessions, struct session_row, i);
-        if (state->session != watch->session || state->state != SESSION_CONNECTED ||
-            state->time_ns < change->applied->time_ns) {
+    EACH_SESSION (state, record, KINDS(SESSION_CONNECTED), ANY_NODE, since_ns(change->applied->time_ns)) {
+        if (state->session != watch->session) {
             continue;
         }
         const struct znode_life life = znode_life_until(effects, path, state->time_ns);
@@ -301,14 +299,10 @@ static void add_exit(GString *harm, const struct record *record, int32_t node, c
                      const struct state *state)
 {
     int64_t from_ns = state > &g_array_index(states, struct state, 0) ? state[-1].since_ns : 0;
-    for (guint i = record->faults->len; i-- > 0;) {
-        const struct fault_row *end = record_fault_at(record, i);
-        if (end->kind == FAULT_EXIT && end->node == node && end->time_ns >= from_ns &&
-            end->time_ns <= state->since_ns) {
-            g_autofree char *words = record_copy(record, exit_words(record, end));
-            g_string_append_printf(harm, " It had ended itself at %.3f s: %s", (double)end->time_ns / 1e9, words);
-            return;
-        }
+    const struct fault_row *end = last_fault(record, KINDS(FAULT_EXIT), node, between_ns(from_ns, state->since_ns));
+    if (end != NULL) {
+        g_autofree char *words = record_copy(record, exit_words(record, end));
+        g_string_append_printf(harm, " It had ended itself at %.3f s: %s", (double)end->time_ns / 1e9, words);
     }
 }
 

@@ -2,6 +2,7 @@
 #include "checker/history/explain.h"
 #include "checker/passes/rules/rules.h"
 #include "protocol/base/hash.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define NODES_MAX 64
@@ -231,10 +232,7 @@ static void end_all_waiting(struct judging *judging)
 
 static void warn_if_idle(const struct history *history, const struct bound_rule *rule, struct report *report)
 {
-    bool is_observed = false;
-    for (guint i = 0; i < history->record->observations->len && !is_observed; i++) {
-        is_observed = (int32_t)observation_at(history, i)->observation.type == rule->observation;
-    }
+    bool is_observed = first_observation(history->record, KINDS(rule->observation), ANY_NODE, ANY_TIME) != NULL;
     if (rule->may_be_idle && report->checked == 0) {
         return;
     }

@@ -8,6 +8,7 @@
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
 #include "sim/base/text/printable.h"
+#include "sim/record/queries.h"
 #include "sim/record/remark.h"
 #include "sim/record/statements.h"
 
@@ -201,12 +202,10 @@ GArray *script_answers(const struct record *record)
         }
         firsts[node + 1] = answers->len;
     }
-    for (guint i = 0; answers->len > 0 && i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_ANSWER_EXPECTED), ANY_NODE, ANY_TIME) {
         uint64_t number = (uint64_t)row->answer_expected.arrow;
         uint64_t operation = (uint64_t)row->answer_expected.operation - 1;
-        if (row->observation.type == OBSERVE_ANSWER_EXPECTED && number < firsts[row->node + 1] - firsts[row->node] &&
-            operation < record->operations->len) {
+        if (number < firsts[row->node + 1] - firsts[row->node] && operation < record->operations->len) {
             struct script_answer *answer = &g_array_index(answers, struct script_answer, firsts[row->node] + number);
             if (is_from_earlier_process(record, answer, row)) {
                 answer->is_repeated = true;

@@ -4,6 +4,7 @@
 #include "checker/passes/rules/connected.h"
 #include "sim/base/text/number_table.h"
 #include "sim/base/text/plural.h"
+#include "sim/record/queries.h"
 
 static void tell_members(struct finding *finding, const struct stretch *stretch, int32_t user)
 {
@@ -63,11 +64,9 @@ static void tell_habit(struct finding *finding, const struct stretch *stretch, i
         refused += row->client == node && request_was_refused(row) && row->returned_ns >= stretch->from_ns &&
                    row->returned_ns <= stretch->until_ns;
     }
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
+    EACH_OBSERVATION (row, record, ANY_KIND, node, between_ns(stretch->from_ns, stretch->until_ns)) {
         const int32_t said = (int32_t)row->observation.type;
-        if (row->node == node && said >= OBSERVE_PLUGIN_FIRST && row->time_ns >= stretch->from_ns &&
-            row->time_ns <= stretch->until_ns) {
+        if (said >= OBSERVE_PLUGIN_FIRST) {
             number_table_increase(counts, said);
             type = number_table_count(counts, said) > most ? said : type;
             most = MAX(most, number_table_count(counts, said));

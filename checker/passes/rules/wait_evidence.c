@@ -6,6 +6,7 @@
 #include "checker/timeline/disconnection.h"
 #include "checker/timeline/outage_cause.h"
 #include "sim/base/text/order.h"
+#include "sim/record/queries.h"
 
 #define PHASES_MAX 5U
 #define EXPIRIES_MAX 2U
@@ -79,12 +80,10 @@ static void cite_expiries(struct finding *finding, struct timeout timeout, int32
 static void cite_end(struct finding *finding, int32_t client, struct period period)
 {
     const struct record *record = finding->record;
-    for (guint i = record->observations->len; i-- > 0;) {
-        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
-        if (said->type == OBSERVE_ESTABLISHED && said->time_ns >= period.from_ns && said->time_ns <= period.until_ns) {
-            finding_observation(finding, said, "leads epoch %" PRId64, said->established.epoch);
-            break;
-        }
+    const struct observation_row *said =
+        last_observation(record, KINDS(OBSERVE_ESTABLISHED), ANY_NODE, between_ns(period.from_ns, period.until_ns));
+    if (said != NULL) {
+        finding_observation(finding, said, "leads epoch %" PRId64, said->established.epoch);
     }
     for (guint i = 0; client < 0 && i < record->operations->len; i++) {
         const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
