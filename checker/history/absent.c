@@ -3,6 +3,7 @@
 #include "checker/history/explain.h"
 #include "checker/history/matching.h"
 #include "protocol/node.h"
+#include "sim/record/queries.h"
 #include "sim/world/exit_words.h"
 #include "sim/world/fault.h"
 
@@ -12,25 +13,18 @@ struct last_words {
     const struct fault_row *end;               /* of its process, unless it started later */
 };
 
-static bool changes_role(enum observation_type type)
-{
-    return type == OBSERVE_RECOVERED || type == OBSERVE_STEPPED_DOWN || type == OBSERVE_ESTABLISHED ||
-           type == OBSERVE_FOLLOWING || type == OBSERVE_SERVES_ALONE;
-}
-
 static struct last_words last_words_of(const struct history *history, int32_t node, int64_t time_ns)
 {
     struct last_words last = {NULL, NULL};
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation_row *row = observation_at(history, i);
-        if (row->time_ns <= time_ns && row->node == node && changes_role(row->observation.type)) {
-            last.observation = row;
-        }
+    EACH_OBSERVATION (
+        row, history->record,
+        KINDS(OBSERVE_RECOVERED, OBSERVE_STEPPED_DOWN, OBSERVE_ESTABLISHED, OBSERVE_FOLLOWING, OBSERVE_SERVES_ALONE),
+        node, up_to_ns(time_ns)) {
+        last.observation = row;
     }
-    for (guint i = 0; i < history->record->faults->len; i++) {
-        const struct fault_row *row = &g_array_index(history->record->faults, struct fault_row, i);
+    EACH_FAULT (row, history->record, ANY_KIND, node, up_to_ns(time_ns)) {
         bool is_later = last.observation == NULL || row->seq > last.observation->seq;
-        if (row->time_ns <= time_ns && row->node == node && fault_ends_process(row->kind) && is_later) {
+        if (fault_ends_process(row->kind) && is_later) {
             last.end = row;
         }
     }
@@ -119,11 +113,7 @@ struct stay {
 static struct stay last_stay_of(const struct history *history, int32_t client, int64_t time_ns)
 {
     struct stay stay = {.server = -1};
-    for (guint i = 0; i < history->record->sessions->len; i++) {
-        const struct session_row *row = &g_array_index(history->record->sessions, struct session_row, i);
-        if (row->client != client || row->time_ns > time_ns) {
-            continue;
-        }
+    EACH_SESSION (row, history->record, ANY_KIND, client, up_to_ns(time_ns)) {
         if (row->state == SESSION_CONNECTED || row->state == SESSION_CONNECTED_READ_ONLY) {
             stay = (struct stay){row->server, row->time_ns, time_ns, false};
         } else if (!stay.has_ended) {

@@ -1,6 +1,7 @@
 #include "checker/history/apache_bugs.h"
 
 #include "checker/history/bug_harm.h"
+#include "sim/record/queries.h"
 
 static void name(struct finding *finding, const struct bug_mark *mark, bool is_accepted)
 {
@@ -64,10 +65,7 @@ static void choose(struct history *history, const GArray *marks, int64_t accepte
 
 void apache_bugs_prepare(struct history *history)
 {
-    for (guint i = 0; i < history->record->observations->len && !history->has_apache;
-         i = history_next_news(history, i)) {
-        history->has_apache = observation_at(history, i)->observation.type == OBSERVE_APACHE;
-    }
+    history->has_apache = first_observation(history->record, KINDS(OBSERVE_APACHE), ANY_NODE, ANY_TIME) != NULL;
     for (enum guarantee_id id = 0; history->has_apache && id < GUARANTEE_COUNT; id++) {
         for (struct report *report = &history->reports[id];
              guarantee_info(id)->kept_by == KEPT_BY_SERVERS && report != NULL; report = report->next) {
@@ -83,9 +81,8 @@ void apache_bugs_name(struct history *history)
     }
     g_autoptr(GArray) marks = bug_marks_of(history);
     int64_t accepted = 0;
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation_row *row = observation_at(history, i);
-        accepted |= row->observation.type == OBSERVE_ACCEPTED ? row->accepted.bugs : 0;
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_ACCEPTED), ANY_NODE, ANY_TIME) {
+        accepted |= row->accepted.bugs;
     }
     for (size_t id = 0; id < GUARANTEE_COUNT; id++) {
         for (struct report *report = &history->reports[id]; report != NULL; report = report->next) {

@@ -6,6 +6,7 @@
 #include "protocol/node.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 
 /* The checks among servers that damaged data can fail.  A check that is not listed is never excused. */
 static const char *const of_transactions[] = {"skipped-delivery",
@@ -246,8 +247,7 @@ static struct finding_wait period_of(const struct finding *finding)
 static bool has_steady_leader(const struct history *history, struct finding_wait wait)
 {
     const struct observation_row *leader = NULL;
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation_row *row = observation_at(history, i);
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_ESTABLISHED, OBSERVE_STEPPED_DOWN), ANY_NODE, ANY_TIME) {
         bool ends = leader != NULL && row->node == leader->node && row->type == OBSERVE_STEPPED_DOWN;
         leader = row->type == OBSERVE_ESTABLISHED && row->time_ns <= wait.from_ns ? row
                  : ends && row->time_ns < wait.until_ns                           ? NULL
@@ -263,11 +263,9 @@ static bool waits_for(const struct history *history, const struct finding *findi
 {
     struct finding_wait wait = finding->wait.until_ns > finding->wait.from_ns ? finding->wait : period_of(finding);
     bool has_other = wait.node >= 0 && node_at(history, wait.node)->is_server && wait.node != server;
-    for (guint i = 0; i < history->record->sessions->len; i++) {
-        const struct session_row *row = &g_array_index(history->record->sessions, struct session_row, i);
-        if (row->state == SESSION_CONNECTED &&
-            (wait.node < 0 ? involves(finding, row->client) : row->client == wait.node)) {
-            has_other = row->time_ns < wait.until_ns ? row->server != server : has_other;
+    EACH_SESSION (row, history->record, KINDS(SESSION_CONNECTED), ANY_NODE, up_to_ns(wait.until_ns - 1)) {
+        if (wait.node < 0 ? involves(finding, row->client) : row->client == wait.node) {
+            has_other = row->server != server;
         }
     }
     return !has_other || !has_steady_leader(history, wait);

@@ -3,6 +3,7 @@
 #include "protocol/base/hash.h"
 #include "protocol/vocabulary.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/record/remark.h"
 
 static const struct change *change_proposed(const struct history *history, const struct observation_row *row)
@@ -119,14 +120,13 @@ static bool precedes_upgrade(const struct history *history, const struct operati
 /* Another server has read an old handshake of the session while its client was connected here. */
 static bool is_moved_away(const struct history *history, const struct operation_row *call, int32_t node)
 {
-    for (guint i = history->record->observations->len; i-- > 0;) {
-        const struct observation_row *row = observation_at(history, i);
+    EACH_OBSERVATION_BACKWARDS (row, history->record, KINDS(OBSERVE_SESSION_MOVED, OBSERVE_SESSION_ATTACHED), ANY_NODE,
+                                up_to_ns(call->returned_ns)) {
         if (row->type == OBSERVE_SESSION_MOVED && row->session_moved.session == call->session &&
-            row->time_ns >= call->invoked_ns && row->time_ns <= call->returned_ns) {
+            row->time_ns >= call->invoked_ns) {
             return true;
         }
-        if (row->type == OBSERVE_SESSION_ATTACHED && row->session_attached.session == call->session &&
-            row->time_ns <= call->returned_ns) {
+        if (row->type == OBSERVE_SESSION_ATTACHED && row->session_attached.session == call->session) {
             return row->node != node;
         }
     }
@@ -135,13 +135,9 @@ static bool is_moved_away(const struct history *history, const struct operation_
 
 int32_t marking_server_of(const struct history *history, const struct operation_row *call)
 {
-    int32_t server = -1;
-    for (guint i = 0; i < history->record->sessions->len; i++) {
-        const struct session_row *row = &g_array_index(history->record->sessions, struct session_row, i);
-        bool connects = row->client == call->client && row->state == SESSION_CONNECTED;
-        server = connects && row->time_ns < call->returned_ns ? row->server : server;
-    }
-    return server;
+    const struct session_row *row =
+        last_session(history->record, KINDS(SESSION_CONNECTED), call->client, up_to_ns(call->returned_ns - 1));
+    return row == NULL ? -1 : row->server;
 }
 
 static bool skips_request(const struct history *history, const struct observation_row *row,
@@ -176,12 +172,8 @@ void bug_answer_after_move(struct marking *at, const struct marked_server *serve
 
 static bool is_connected(const struct history *history, int32_t client, int64_t time_ns)
 {
-    bool is = false;
-    for (guint i = 0; i < history->record->sessions->len; i++) {
-        const struct session_row *row = &g_array_index(history->record->sessions, struct session_row, i);
-        is = row->client == client && row->time_ns <= time_ns ? row->state == SESSION_CONNECTED : is;
-    }
-    return is;
+    const struct session_row *row = last_session(history->record, ANY_KIND, client, up_to_ns(time_ns));
+    return row != NULL && row->state == SESSION_CONNECTED;
 }
 
 /* The leader gives a session to a server before that one answers the handshake, so one that is under way counts. */
@@ -190,10 +182,8 @@ static bool has_returned(const struct history *history, const struct operation_r
 {
     int32_t home = marking_server_of(history, call);
     bool has = false;
-    for (guint i = 0; i < history->record->observations->len; i++) {
-        const struct observation_row *row = observation_at(history, i);
-        if (row->type != OBSERVE_SESSION_ATTACHED || row->session_attached.session != call->session ||
-            row->time_ns < call->returned_ns) {
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_SESSION_ATTACHED), ANY_NODE, since_ns(call->returned_ns)) {
+        if (row->session_attached.session != call->session) {
             continue;
         }
         if (row > proposal) {

@@ -1,5 +1,6 @@
 #include "checker/history/electorate.h"
 
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 void electorate_init(struct electorate *electorate, const struct record *record)
@@ -128,12 +129,7 @@ bool electorate_agrees(const struct electorate *electorate, uint64_t servers)
 
 bool electorate_is_configured(const struct record *record)
 {
-    for (guint i = 0; i < record->faults->len; i++) {
-        if (g_array_index(record->faults, struct fault_row, i).kind == FAULT_CONFIGURE) {
-            return true;
-        }
-    }
-    return false;
+    return first_fault(record, KINDS(FAULT_CONFIGURE), ANY_NODE, ANY_TIME) != NULL;
 }
 
 int64_t electorate_settled_epoch(int64_t before, const struct observation *said)

@@ -1,5 +1,7 @@
 #include "checker/history/held_up.h"
 
+#include "sim/record/queries.h"
+
 #define MS ((int64_t)NS_PER_MS)
 #define TOLD_NS (200 * MS) /* for the end of a connection to get to the other side */
 
@@ -45,11 +47,7 @@ bool was_held_up(const struct history *history, int32_t node, int32_t server, in
 
 int64_t slack_of_servers(const struct history *history)
 {
-    for (guint i = 0; i < history->record->observations->len; i++) {
-        const struct observation *said = &observation_at(history, i)->observation;
-        if (said->type == OBSERVE_TIMEOUTS) { /* a leader pings twice in a tick */
-            return (said->timeouts.sync_limit_ms - said->timeouts.tick_ms / 2) * MS;
-        }
-    }
-    return 0;
+    const struct observation_row *row = first_observation(history->record, KINDS(OBSERVE_TIMEOUTS), ANY_NODE, ANY_TIME);
+    /* a leader pings twice in a tick */
+    return row == NULL ? 0 : (row->timeouts.sync_limit_ms - row->timeouts.tick_ms / 2) * MS;
 }

@@ -256,15 +256,7 @@ static inline guint history_next_news(const struct history *history, guint index
 }
 
 /* Whether it is the replay of a path of the search by states. */
-static inline bool history_is_timeless(const struct history *history)
-{
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        if (observation_at(history, i)->observation.type == OBSERVE_TIMELESS) {
-            return true;
-        }
-    }
-    return false;
-}
+bool history_is_timeless(const struct history *history);
 
 static inline const struct change *change_at(const struct history *history, size_t index)
 {

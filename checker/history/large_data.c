@@ -3,21 +3,21 @@
 #include "checker/history/explain.h"
 #include "protocol/server/data_work.h"
 #include "sim/base/text/plural.h"
+#include "sim/record/queries.h"
 
 #define ATTEMPTS 2
 #define WORK_NS_MAX (INT64_MAX / 1024) /* a stored history may hold any number */
 
-static bool is_work(const struct observation *said, enum observation_type type)
+static bool is_work(const struct observation_row *said)
 {
-    return said->type == type && said->any_work.work > DATA_WORK_NONE && said->any_work.work < DATA_WORK_COUNT;
+    return said->any_work.work > DATA_WORK_NONE && said->any_work.work < DATA_WORK_COUNT;
 }
 
 static int64_t work_ns(const struct history *history, int64_t until_ns)
 {
     int64_t longest_ns[DATA_WORK_COUNT] = {0}, sum_ns = 0;
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation *said = &observation_at(history, i)->observation;
-        if (is_work(said, OBSERVE_DATA_WORK) && observation_at(history, i)->time_ns <= until_ns) {
+    EACH_OBSERVATION (said, history->record, KINDS(OBSERVE_DATA_WORK), ANY_NODE, up_to_ns(until_ns)) {
+        if (is_work(said)) {
             longest_ns[said->data_work.work] =
                 CLAMP(said->data_work.needed_ns, longest_ns[said->data_work.work], WORK_NS_MAX);
         }
@@ -43,9 +43,8 @@ static char *text_until(const struct record *record, int64_t until_ns)
     };
     const struct observation_row *last = NULL;
     guint count = 0;
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        if (is_work(&row->observation, OBSERVE_INIT_LIMIT_MISSED) && row->time_ns <= until_ns) {
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_INIT_LIMIT_MISSED), ANY_NODE, up_to_ns(until_ns)) {
+        if (is_work(row)) {
             last = row;
             count++;
         }

@@ -4,6 +4,7 @@
 
 #include "checker/history/explain.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define DISKS_SHOWN 8U
@@ -51,9 +52,8 @@ static const struct observation_row *election_of(const struct history *history, 
 bool lost_disks_precede(const struct history *history, const struct establishment *leader, uint64_t seq)
 {
     uint64_t established = observation_at(history, leader->observation)->seq;
-    for (guint i = 0; i < history->record->faults->len && record_fault_at(history->record, i)->seq < established; i++) {
-        if (fault_is(record_fault_at(history->record, i)->kind, FAULT_REPLACES_DISK) &&
-            is_of_server(history, record_fault_at(history->record, i))) {
+    EACH_FAULT (fault, history->record, ANY_KIND, ANY_NODE, before_seq(established)) {
+        if (fault_is(fault->kind, FAULT_REPLACES_DISK) && is_of_server(history, fault)) {
             return election_of(history, leader)->seq > seq;
         }
     }

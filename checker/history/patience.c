@@ -4,6 +4,7 @@
 #include "checker/history/large_data.h"
 #include "checker/history/walk.h"
 #include "sim/record/policies.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define MS ((int64_t)NS_PER_MS)
@@ -25,9 +26,8 @@ struct server_pace pace_of(const struct history *history)
 struct backoff_factors backoff_factors_of(const struct history *history)
 {
     struct backoff_factors factors = {100, 100};
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        const struct observation *said = &observation_at(history, i)->observation;
-        if (said->type == OBSERVE_REMARK && said->remark.part == REMARK_LONGER_WAIT) {
+    EACH_OBSERVATION (said, history->record, KINDS(OBSERVE_REMARK), ANY_NODE, ANY_TIME) {
+        if (said->remark.part == REMARK_LONGER_WAIT) {
             int64_t *percent = said->longer_wait.is_server != 0 ? &factors.server : &factors.client;
             *percent = CLAMP(said->longer_wait.percent, *percent, POLICY_WAIT_PERCENT_MAX);
         }

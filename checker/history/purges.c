@@ -1,5 +1,6 @@
 #include "checker/history/purges.h"
 
+#include "sim/record/queries.h"
 #include "sim/record/restores.h"
 
 /* No trial fails for a gap that is older than the purge.  So a TRUNC that has made one came during the purge. */
@@ -11,10 +12,10 @@ struct purge_gap purge_gap_of(const struct record *record, const struct observat
     }
     const struct observation_row *truncation = NULL; /* until the server enters its leader's epoch */
     zxid_t only = 0;                                 /* the snapshot after the gap, while there is no other */
-    for (const struct observation_row *row = record_observation_at(record, 0); row < failure; row++) {
-        if (row->node != failure->node) {
-            continue;
-        }
+    EACH_OBSERVATION (row, record,
+                      KINDS(OBSERVE_TRUNCATED, OBSERVE_EPOCH_CURRENT, OBSERVE_LOOKING, OBSERVE_SNAPSHOT_TAKEN,
+                            OBSERVE_SNAPSHOT_EMPTIED),
+                      failure->node, before_seq(failure->seq)) {
         if (row->type == OBSERVE_TRUNCATED || row->type == OBSERVE_EPOCH_CURRENT || row->type == OBSERVE_LOOKING) {
             truncation = row->type == OBSERVE_TRUNCATED ? row : NULL;
         } else if (row->type == OBSERVE_SNAPSHOT_TAKEN && truncation != NULL &&

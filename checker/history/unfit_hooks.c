@@ -1,5 +1,7 @@
 #include "checker/history/unfit_hooks.h"
 
+#include "sim/record/queries.h"
+
 static unsigned hook_of(int64_t observation)
 {
     switch (observation) {
@@ -46,9 +48,7 @@ static void withdraw(struct history *history, unsigned hook)
 
 void unfit_hooks_withdraw(struct history *history)
 {
-    for (guint i = 0; i < history->record->observations->len; i = history_next_news(history, i)) {
-        if (observation_at(history, i)->type == OBSERVE_UNFIT_HOOK) {
-            withdraw(history, hook_of(observation_at(history, i)->unfit_hook.observation));
-        }
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_UNFIT_HOOK), ANY_NODE, ANY_TIME) {
+        withdraw(history, hook_of(row->unfit_hook.observation));
     }
 }
