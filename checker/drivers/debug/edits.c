@@ -3,6 +3,7 @@
 #include "protocol/tree/path.h"
 #include "sim/base/text/json_read.h"
 #include "sim/base/text/printable.h"
+#include "sim/record/queries.h"
 #include "sim/scenario/program_line.h"
 #include "sim/syntax/scenario_editor.h"
 #include "sim/world/clock.h"
@@ -48,16 +49,6 @@ const struct edit_kind *edit_kind_at(size_t index)
 
 /* ---- nodes ---- */
 
-static bool uses_zookeeper(const struct record *record, guint node)
-{
-    for (guint i = 0; i < record->sessions->len; i++) {
-        if (g_array_index(record->sessions, struct session_row, i).client == (int32_t)node) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool is_zookeeper_client(const struct scenario *scenario, const struct record *record, guint node)
 {
     g_autofree char *name = node_name_of(record, (int32_t)node);
@@ -83,7 +74,8 @@ bool edit_applies(const struct edit_kind *kind, const struct scenario *scenario,
     switch ((int)kind->subject) {
     case EDIT_CLIENT:
     case EDIT_MOVER:
-        return is_zookeeper_client(scenario, record, node) && uses_zookeeper(record, node);
+        return is_zookeeper_client(scenario, record, node) &&
+               first_session(record, ANY_KIND, (int32_t)node, ANY_TIME) != NULL;
     case EDIT_SERVERS:
         return row->is_server;
     case EDIT_VOTER:

@@ -2,6 +2,7 @@
 
 #include "checker/drivers/runs/repeat.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/record/record_release.h"
 #include "sim/world/fault.h"
 
@@ -135,10 +136,8 @@ difference_set differences_met(const struct record *record)
         has_restart |= see_fault(&walk, record_fault_at(record, i));
     }
     see_operations(&walk, has_restart);
-    for (guint i = 0; i < record->sessions->len; i++) {
-        meet(&walk, DIFFERENCE_READ_ONLY_MODE,
-             g_array_index(record->sessions, struct session_row, i).state == SESSION_CONNECTED_READ_ONLY);
-    }
+    meet(&walk, DIFFERENCE_READ_ONLY_MODE,
+         first_session(record, KINDS(SESSION_CONNECTED_READ_ONLY), ANY_NODE, ANY_TIME) != NULL);
     return walk.met & possible;
 }
 

@@ -7,6 +7,7 @@
 #include "checker/history/history.h"
 #include "checker/passes/rules/expectations.h"
 #include "sim/base/text/plural.h"
+#include "sim/record/queries.h"
 #include "sim/record/record_names.h"
 #include "sim/run/saved_simulation.h"
 
@@ -214,8 +215,8 @@ static void judge_verdicts(const struct scenario *scenario, const struct record 
 
 bool judge_was_observed(const struct record *record, const struct observation_match *match)
 {
-    for (guint i = 0; i < record->observations->len; i++) {
-        if (observation_matches(match, &g_array_index(record->observations, struct observation_row, i).observation)) {
+    EACH_OBSERVATION (row, record, KINDS(match->type), ANY_NODE, ANY_TIME) {
+        if (observation_matches(match, &row->observation)) {
             return true;
         }
     }

@@ -7,6 +7,7 @@
 #include "sim/clients/script.h"
 #include "sim/record/added_requests.h"
 #include "sim/record/known_bugs.h"
+#include "sim/record/queries.h"
 #include "sim/record/statements.h"
 #include "sim/syntax/inspection.h"
 
@@ -67,12 +68,9 @@ static void warn_of_expectations(const struct scenario *scenario, struct record 
 static void note_unused_accept(const struct scenario *scenario, struct record *record)
 {
     int64_t unused = 0;
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        if (row->time_ns > 0) { /* a run says at its start what it accepts */
-            break;
-        }
-        unused |= row->type == OBSERVE_ACCEPTED ? row->accepted.bugs & ~record->shown_bugs : 0;
+    /* a run says at its start what it accepts */
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_ACCEPTED), ANY_NODE, up_to_ns(0)) {
+        unused |= row->accepted.bugs & ~record->shown_bugs;
     }
     if (unused != 0 && record->shown_bugs == 0) {
         record_warn_of_line(record, WARNING_NOTE, scenario->accept_line, "no accepted bug showed");

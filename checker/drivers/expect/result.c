@@ -4,6 +4,7 @@
 #include "checker/guarantee.h"
 #include "checker/passes/rules/expectations.h"
 #include "sim/base/text/plural.h"
+#include "sim/record/queries.h"
 #include "sim/record/record_names.h"
 
 #define MET EXPECTATION_IS_MET
@@ -56,8 +57,7 @@ static struct expectation_result result_of_observed(const struct expectation *ex
 {
     guint count = 0;
     int64_t first_ns = 0;
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
+    EACH_OBSERVATION (row, record, KINDS(expectation->observation.type), ANY_NODE, ANY_TIME) {
         if (observation_matches(&expectation->observation, &row->observation) && count++ == 0) {
             first_ns = row->time_ns;
         }

@@ -6,6 +6,7 @@
 #include "checker/drivers/expect/service.h"
 #include "checker/guarantee.h"
 #include "sim/plugin/exec/exec.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 /* ---- one run ---- */
@@ -80,19 +81,6 @@ static void add_unbroken(const struct scenario *scenario, const struct record *r
     }
 }
 
-/* Whether the node does not run again after that fault. */
-static bool stays_down(const struct record *record, guint fault)
-{
-    int32_t node = g_array_index(record->faults, struct fault_row, fault).node;
-    for (guint i = fault + 1; i < record->faults->len; i++) {
-        const struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
-        if (row->kind == FAULT_RESTART && row->node == node) {
-            return false;
-        }
-    }
-    return true;
-}
-
 /* The rules excuse the requests of a node that has ended, so a submission could end its way out of a hard run. */
 static void add_deserter(const struct scenario *scenario, const struct record *record, GString *reason)
 {
@@ -102,7 +90,7 @@ static void add_deserter(const struct scenario *scenario, const struct record *r
         bool has_users = fault_is_exit(row, EXIT_ON_PURPOSE) && (uint32_t)row->node < scenario->plugins.roster.count &&
                          scenario->plugins.ask_of[row->node] != 0;
         g_autofree char *detail = has_users && !is_supervised ? record_copy(record, row->detail) : NULL;
-        if (detail != NULL && stays_down(record, i)) {
+        if (detail != NULL && first_fault(record, KINDS(FAULT_RESTART), row->node, after_seq(row->seq)) == NULL) {
             g_string_append_printf(reason,
                                    "%s ended itself at %.3f s, and nothing starts it again, so its users get no more "
                                    "answers:\n  %s\n",

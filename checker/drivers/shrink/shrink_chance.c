@@ -1,6 +1,7 @@
 /* Replaces what a protocol of one's own leaves to chance by what the failure needs: rates by the faults of single
  * datagrams, and a share of the rare paths by their names. */
 #include "checker/drivers/shrink/shrink_step.h"
+#include "sim/record/queries.h"
 #include "sim/scenario/scenario_datagrams.h"
 
 #define DATAGRAMS_MAX 2000U /* more could not be reduced to a few within the effort */
@@ -10,10 +11,9 @@
 static GPtrArray *rare_paths_taken(const struct record *record)
 {
     GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 0; i < record->faults->len; i++) {
-        const struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
-        g_autofree char *name = row->kind == FAULT_RARE_PATH ? record_copy(record, row->detail) : NULL;
-        if (name != NULL && !g_ptr_array_find_with_equal_func(names, name, g_str_equal, NULL)) {
+    EACH_FAULT (row, record, KINDS(FAULT_RARE_PATH), ANY_NODE, ANY_TIME) {
+        g_autofree char *name = record_copy(record, row->detail);
+        if (!g_ptr_array_find_with_equal_func(names, name, g_str_equal, NULL)) {
             g_ptr_array_add(names, g_steal_pointer(&name));
         }
     }

@@ -11,6 +11,7 @@
 #include "checker/timeline/outage_cause.h"
 #include "checker/timeline/timeline.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/store/tally.h"
 #include "sim/world/exit_words.h"
 
@@ -159,9 +160,8 @@ static bool follows_power_loss(const struct finding *finding)
 {
     int64_t harm_ns = finding_harm_ns(finding);
     bool does = false;
-    for (guint i = 0; i < finding->record->faults->len; i++) {
-        const struct fault_row *row = record_fault_at(finding->record, i);
-        does |= fault_is(row->kind, FAULT_LOSES_POWER) && row->time_ns <= harm_ns && row->node >= 0 &&
+    EACH_FAULT (row, finding->record, ANY_KIND, ANY_NODE, up_to_ns(harm_ns)) {
+        does |= fault_is(row->kind, FAULT_LOSES_POWER) && row->node >= 0 &&
                 record_node_at(finding->record, row->node)->is_server;
     }
     return does && finding->bug == NULL && g_strcmp0(finding->variant, VARIANT_LOST_DISK) != 0;
@@ -198,18 +198,13 @@ static void judge_data(const struct record *record, struct row_run *seen)
 static uint64_t count_yet_to_expire(const struct record *record)
 {
     g_autoptr(GHashTable) known = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
-        if (row->type == OBSERVE_SESSION_EXPIRED) {
-            g_hash_table_add(known, g_memdup2(&row->any_session.session, sizeof(int64_t)));
-        }
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_SESSION_EXPIRED), ANY_NODE, ANY_TIME) {
+        g_hash_table_add(known, g_memdup2(&row->any_session.session, sizeof(int64_t)));
     }
     uint64_t count = 0;
-    for (guint i = record->sessions->len; i-- > 0;) {
-        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
-        bool has_ended = row->state == SESSION_EXPIRED || row->state == SESSION_CLOSED;
-        if ((has_ended || row->state == SESSION_CONNECTED) &&
-            g_hash_table_add(known, g_memdup2(&row->session, sizeof row->session)) && !has_ended) {
+    EACH_SESSION_BACKWARDS (row, record, KINDS(SESSION_CONNECTED, SESSION_EXPIRED, SESSION_CLOSED), ANY_NODE,
+                            ANY_TIME) {
+        if (g_hash_table_add(known, g_memdup2(&row->session, sizeof row->session)) && row->state == SESSION_CONNECTED) {
             const struct fault_row *end = process_next_end(record, row->client, row->seq, UINT64_MAX);
             count += end != NULL && end->time_ns + row->timeout_ms * (int64_t)NS_PER_MS > record->run.simulated_ns;
         }
@@ -223,9 +218,8 @@ static int64_t count_expired(const struct record *record)
     struct tally tally;
     tally_count(record, &tally);
     uint64_t given_up = 0;
-    for (guint i = 0; i < record->sessions->len; i++) {
-        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
-        given_up += row->state == SESSION_EXPIRED && row->session != 0;
+    EACH_SESSION (row, record, KINDS(SESSION_EXPIRED), ANY_NODE, ANY_TIME) {
+        given_up += row->session != 0;
     }
     return (int64_t)(MAX(tally.sessions_expired, given_up) + count_yet_to_expire(record));
 }
@@ -252,11 +246,8 @@ static void judge_run(const struct run *run, struct row_run *seen)
         .differences = differences_met(record),
         .hits_leader = failure != NULL && hits_leader(record, failure),
     };
-    for (guint i = 0; i < record->sessions->len; i++) {
-        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
-        if (row->state == SESSION_CONNECTED) {
-            seen->session_timeout_ms = MAX(seen->session_timeout_ms, row->timeout_ms);
-        }
+    EACH_SESSION (row, record, KINDS(SESSION_CONNECTED), ANY_NODE, ANY_TIME) {
+        seen->session_timeout_ms = MAX(seen->session_timeout_ms, row->timeout_ms);
     }
     g_autofree char *slow_sync = large_data_text(record);
     g_strlcpy(seen->slow_sync, slow_sync == NULL ? "" : slow_sync, sizeof seen->slow_sync);

@@ -2,6 +2,7 @@
 
 #include "checker/history/history.h"
 #include "sim/record/node_ranges.h"
+#include "sim/record/queries.h"
 
 #define OUTLASTING_NS (100 * (int64_t)NS_PER_MS) /* The cut behind `expire` heals sooner. */
 
@@ -13,8 +14,7 @@ static const char *const names[CLASSIC_COUNT] = {"an expiry", "a partition that 
 static bool is_cut_off(const struct record *record, int32_t node, int64_t time_ns)
 {
     bool is_cut = false;
-    for (guint i = 0; i < record->faults->len && record_fault_at(record, i)->time_ns < time_ns; i++) {
-        const struct fault_row *row = record_fault_at(record, i);
+    EACH_FAULT (row, record, ANY_KIND, ANY_NODE, up_to_ns(time_ns - 1)) {
         bool is_about =
             row->a.length == 0 || node_ranges_have(record, row->a, node) || node_ranges_have(record, row->b, node);
         is_cut =
@@ -53,10 +53,8 @@ static bool has_unanswered_request(const struct record *record, const struct fau
 void classics_write_notes(const struct record *record, GString *out)
 {
     bool met[CLASSIC_COUNT] = {false};
-    for (guint i = 0; i < record->observations->len; i++) {
-        if (record_observation_at(record, i)->type == OBSERVE_SESSION_EXPIRED) {
-            follow_expiry(record, record_observation_at(record, i), met);
-        }
+    EACH_OBSERVATION (expiry, record, KINDS(OBSERVE_SESSION_EXPIRED), ANY_NODE, ANY_TIME) {
+        follow_expiry(record, expiry, met);
     }
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *row = record_fault_at(record, i);

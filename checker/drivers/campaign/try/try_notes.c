@@ -14,6 +14,7 @@
 #include "sim/chaos/chaos_fit.h"
 #include "sim/record/node_ranges.h"
 #include "sim/record/program_facts.h"
+#include "sim/record/queries.h"
 #include "sim/scenario/program_line.h"
 #include "sim/world/fault.h"
 
@@ -253,9 +254,8 @@ void try_notes_write(const struct scenario *scenario, const struct record *recor
     note_places(&packer);
     note_bystanders(&packer);
     g_autoptr(GHashTable) texts = fact_texts_of(record);
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        if (row->type == OBSERVE_PROGRAM_FACT && !node_set_has(&setup, (uint32_t)row->node)) {
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_PROGRAM_FACT), ANY_NODE, ANY_TIME) {
+        if (!node_set_has(&setup, (uint32_t)row->node)) {
             note_fact(&packer, row, fact_text(texts, row));
         }
     }
