@@ -6,6 +6,7 @@
 #include "protocol/base/ensure.h"
 #include "protocol/client/caller.h"
 #include "sim/record/acl_text.h"
+#include "sim/record/queries.h"
 #include "sim/record/record_reply.h"
 
 #define BODY_OCTETS 8192  /* encoded on the stack; larger ones on the heap */
@@ -193,13 +194,8 @@ static void send_request(struct world *world, uint32_t client, const struct oper
 /* The session that the client had last. */
 static session_id_t session_of(const struct record *record, uint32_t client)
 {
-    for (guint i = record->sessions->len; i > 0; i--) {
-        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i - 1);
-        if (row->client == (int32_t)client) {
-            return row->session;
-        }
-    }
-    return 0;
+    const struct session_row *row = last_session(record, ANY_KIND, (int32_t)client, ANY_TIME);
+    return row == NULL ? 0 : row->session;
 }
 
 /* By name, without what proves it. */

@@ -16,6 +16,7 @@
 #include "sim/live/live_leaders.h"
 #include "sim/live/ports/live_hold.h"
 #include "sim/live/quorum/live_foreign.h"
+#include "sim/record/queries.h"
 #include "sim/run/ensemble.h"
 #include "sim/timing/clockwork.h"
 #include "sim/world/external.h"
@@ -551,8 +552,7 @@ void live_add_shortcomings(const struct live *live, GString *all)
         list_add(all, "the record is incomplete (the limit is --memory %" G_GUINT64_FORMAT "MiB)",
                  live->options->record_octets_max >> 20);
     }
-    for (guint i = 0; i < live->record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(live->record->observations, struct observation_row, i);
+    EACH_OBSERVATION (row, live->record, KINDS(OBSERVE_REFUSED, OBSERVE_CAPACITY), ANY_NODE, ANY_TIME) {
         const char *name = live->world->nodes[row->node].name;
         if (row->observation.type == OBSERVE_REFUSED && live->leaders.found == 0) {
             list_add(all, "%s refused its disk (%s)", name,

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/record/statements.h"
 
 #define NO_ARROW (-1)
@@ -17,10 +18,9 @@ bool *added_requests(const struct record *record)
 {
     bool *added = NULL;
     int64_t count = record->operations->len;
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_ANSWER_EXPECTED), ANY_NODE, ANY_TIME) {
         int64_t id = row->answer_expected.operation;
-        if (row->type != OBSERVE_ANSWER_EXPECTED || row->answer_expected.arrow != NO_ARROW || id < 1 || id > count) {
+        if (row->answer_expected.arrow != NO_ARROW || id < 1 || id > count) {
             continue;
         }
         added = added != NULL ? added : g_new0(bool, (gsize)count);
@@ -52,9 +52,8 @@ GHashTable *added_writes_among_recipes(const struct record *record, bool *is_dis
         return shared;
     }
     g_autofree bool *has_recipe = g_new0(bool, record->nodes->len);
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
-        if (row->type == OBSERVE_RECIPE && row->node >= 0) {
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_RECIPE), ANY_NODE, ANY_TIME) {
+        if (row->node >= 0) {
             has_recipe[row->node] = true;
         }
     }

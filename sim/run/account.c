@@ -6,6 +6,7 @@
 #include "sim/clients/script.h"
 #include "sim/record/added_requests.h"
 #include "sim/record/program_facts.h"
+#include "sim/record/queries.h"
 #include "sim/run/lacks.h"
 #include "sim/run/simulation_internal.h"
 #include "sim/run/test_properties.h"
@@ -45,9 +46,7 @@ static void account_for_fault(struct account *account)
 /* Returns when a request first came from its site, or RECORD_NEVER. */
 static int64_t point_reached_ns(const struct account *account, const struct fault_point *point)
 {
-    const GArray *rows = account->record->observations;
-    for (guint i = 0; i < rows->len; i++) {
-        const struct observation_row *row = &g_array_index(rows, struct observation_row, i);
+    EACH_OBSERVATION (row, account->record, KINDS(OBSERVE_PROGRAM_FACT), ANY_NODE, ANY_TIME) {
         if (fact_is(row, FACT_CALL) && (row->program_fact.text == point->site ||
                                         account->scenario->plugins.roster.seats[row->node].role == point->role)) {
             return row->time_ns;

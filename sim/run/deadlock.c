@@ -3,6 +3,7 @@
 #include "protocol/base/ensure.h"
 #include "protocol/outputs.h"
 #include "sim/plugin/names.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define OBSERVE_AT_END OBSERVE_PLUGIN_FIRST
@@ -89,10 +90,9 @@ void deadlock_withdraw(struct record *record)
 bool deadlock_needs_time(const struct record *record)
 {
     guint blocked = 0, running = 0;
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
-        blocked += row->type == OBSERVE_AT_END && row->observation.value[0] != 0;
-        running += row->type == OBSERVE_AT_END && row->observation.value[0] == 0;
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_AT_END), ANY_NODE, ANY_TIME) {
+        blocked += row->observation.value[0] != 0;
+        running += row->observation.value[0] == 0;
     }
     return blocked > 0 && running == 0 && may_session_expire(record, (instant_ns)record->run.simulated_ns);
 }

@@ -66,9 +66,8 @@ static bool is_known_to_work(const struct scenario *scenario)
 /* Whether an attempt has got a wrong answer, and no error that the program could catch. */
 static bool was_misled(const struct record *record, int32_t node)
 {
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
-        if (fact_is(row, FACT_LACKS) && row->node == node && row->program_fact.a != 0) {
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_PROGRAM_FACT), node, ANY_TIME) {
+        if (fact_is(row, FACT_LACKS) && row->program_fact.a != 0) {
             return true;
         }
     }

@@ -1,31 +1,21 @@
 #include "sim/run/release_warnings.h"
 
+#include "sim/record/queries.h"
 #include "sim/record/record_release.h"
 #include "sim/world/exit_words.h"
 
 static bool had_started(const struct record *record, const struct fault_row *fault)
 {
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        if (row->seq > fault->seq) {
-            break;
-        }
-        if (row->node == fault->node && row->observation.type == OBSERVE_RECOVERED) {
-            return true;
-        }
-    }
-    return false;
+    return first_observation(record, KINDS(OBSERVE_RECOVERED), fault->node, before_seq(fault->seq)) != NULL;
 }
 
 /* While the others have a quorum, no guarantee misses such a server. */
 static void warn_of_refusals(struct record *record, bool may_refuse, bool is_loaded)
 {
-    for (guint i = 0; i < record->faults->len; i++) {
-        const struct fault_row *fault = record_fault_at(record, i);
+    EACH_FAULT (fault, record, KINDS(FAULT_EXIT), ANY_NODE, ANY_TIME) {
         bool is_of_log = fault->value == EXIT_EPOCH_MISMATCH || fault->value == EXIT_CORRUPT_LOG;
         bool is_of_disk = is_of_log || fault->value == EXIT_NO_SNAPSHOT || fault->value == EXIT_CORRUPT_SNAPSHOT;
-        if (fault->kind == FAULT_EXIT &&
-            ((may_refuse && is_of_log) || (is_loaded && is_of_disk && !had_started(record, fault)))) {
+        if ((may_refuse && is_of_log) || (is_loaded && is_of_disk && !had_started(record, fault))) {
             g_autofree char *name =
                 record_copy(record, g_array_index(record->nodes, struct node_row, fault->node).name);
             g_autofree char *why = record_copy(record, exit_words(record, fault));

@@ -5,6 +5,7 @@
 #include "sim/base/text/json.h"
 #include "sim/base/text/json_read.h"
 #include "sim/record/program_facts.h"
+#include "sim/record/queries.h"
 #include "sim/run/simulation_internal.h"
 #include "sim/timing/apache_keys.h"
 #include "sim/timing/setting_spelling.h"
@@ -122,8 +123,7 @@ static char *describe(const struct simulation *simulation, int32_t failed_node)
                                     .has_failed = failed_node != NO_FAILURE};
     g_autoptr(GHashTable) texts = NULL;
     g_autoptr(GArray) properties = g_array_new(FALSE, FALSE, sizeof(struct property));
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_PROGRAM_FACT), ANY_NODE, ANY_TIME) {
         if (fact_is(row, FACT_TEST_SERVER) && row->program_fact.a == TEST_SERVER_STARTS) {
             comparison.starts++;
         } else if (fact_is(row, FACT_TEST_SERVER) && (!comparison.has_failed || row->node == failed_node)) {

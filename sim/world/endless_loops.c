@@ -3,10 +3,12 @@
 #include "protocol/wire/op.h"
 #include "sim/record/node_roles.h"
 #include "sim/record/program_facts.h"
+#include "sim/record/queries.h"
 #include "sim/record/statements.h"
 #include "sim/syntax/inspection.h"
 #include "sim/syntax/routine.h"
 #include "sim/syntax/rule.h"
+#include "sim/world/exit_words.h"
 #include "sim/world/fault.h"
 
 #define SECOND ((int64_t)NS_PER_SECOND)
@@ -113,9 +115,8 @@ int64_t endless_loop_start_ns(const struct record *record, int32_t node, struct 
 /* Returns 0 if it has never had a connection with another copy. */
 static uint64_t last_meeting_seq(const struct record *record, int32_t node)
 {
-    for (guint i = record->observations->len; i-- > 0;) {
-        const struct observation_row *row = record_observation_at(record, i);
-        if (row->node == node && fact_is(row, FACT_MEETS)) {
+    EACH_OBSERVATION_BACKWARDS (row, record, KINDS(OBSERVE_PROGRAM_FACT), node, ANY_TIME) {
+        if (fact_is(row, FACT_MEETS)) {
             return row->seq;
         }
     }
@@ -125,18 +126,10 @@ static uint64_t last_meeting_seq(const struct record *record, int32_t node)
 /* A copy may poll for as long as another is down or cut off. */
 static bool is_missing(const struct record *record, int32_t node)
 {
-    const struct session_row *last = NULL;
-    for (guint i = 0; i < record->sessions->len; i++) {
-        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
-        last = row->client == node ? row : last;
-    }
+    const struct session_row *last = last_session(record, ANY_KIND, node, ANY_TIME);
     uint64_t seen_seq = last != NULL ? last->seq : last_meeting_seq(record, node);
     bool is_away = last == NULL ? seen_seq == 0 : last->state != SESSION_CONNECTED && last->state != SESSION_CLOSED;
-    for (guint i = 0; i < record->faults->len && !is_away; i++) {
-        const struct fault_row *row = record_fault_at(record, i);
-        is_away = row->node == node && row->seq > seen_seq && fault_ends_process(row->kind);
-    }
-    return is_away;
+    return is_away || process_next_end(record, node, seen_seq, UINT64_MAX) != NULL;
 }
 
 struct ending {

@@ -1,5 +1,6 @@
 #include "sim/world/exit_words.h"
 
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 const struct fault_row *process_next_end(const struct record *record, int32_t node, uint64_t seq, uint64_t until_seq)
@@ -24,13 +25,8 @@ const struct fault_row *process_next_end(const struct record *record, int32_t no
 
 bool exit_is_quoted(const struct record *record, const struct fault_row *row)
 {
-    for (guint i = 0; row->kind == FAULT_EXIT && row->argument.length > 0 && i < record->observations->len; i++) {
-        const struct observation_row *said = record_observation_at(record, i);
-        if (said->type == OBSERVE_APACHE && said->node == row->node) {
-            return said->time_ns <= row->time_ns;
-        }
-    }
-    return false;
+    bool has_words = row->kind == FAULT_EXIT && row->argument.length > 0 && row->node >= 0;
+    return has_words && first_observation(record, KINDS(OBSERVE_APACHE), row->node, up_to_ns(row->time_ns)) != NULL;
 }
 
 struct pool_text exit_words(const struct record *record, const struct fault_row *row)

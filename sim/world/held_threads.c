@@ -1,7 +1,7 @@
 #include "sim/world/held_threads.h"
 
 #include "sim/record/remark.h"
-#include "sim/world/fault.h"
+#include "sim/world/exit_words.h"
 
 #define CALLED_BY " < " /* as in Log.java */
 
@@ -33,14 +33,8 @@ char *held_thread_text(const struct record *record, guint hold, guint frames_max
 
 static bool has_died(const struct record *record, const struct observation_row *hold, int64_t time_ns)
 {
-    for (guint i = 0; i < record->faults->len; i++) {
-        const struct fault_row *fault = record_fault_at(record, i);
-        if (fault->node == hold->node && fault->seq > hold->seq && fault->time_ns < time_ns &&
-            fault_ends_process(fault->kind)) {
-            return true;
-        }
-    }
-    return false;
+    const struct fault_row *end = process_next_end(record, hold->node, hold->seq, UINT64_MAX);
+    return end != NULL && end->time_ns < time_ns;
 }
 
 GArray *held_threads_at(const struct record *record, int64_t time_ns)

@@ -30,6 +30,7 @@
 #include "sim/cmd/failures/failure_screen.h"
 #include "sim/cmd/render/answers.h"
 #include "sim/cmd/render/results.h"
+#include "sim/record/queries.h"
 #include "sim/record/record_names.h"
 #include "sim/run/schedules/replay.h"
 #include "sim/run/schedules/walk.h"
@@ -367,16 +368,6 @@ static void print_counterexample(GString *out, const struct found *found)
     g_string_append(out, seen->refuted == 0 ? "A replay confirms it.\n" : "");
 }
 
-static bool has_restart(const struct record *record)
-{
-    for (guint i = 0; i < record->faults->len; i++) {
-        if (record_fault_at(record, i)->kind == FAULT_RESTART) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* There is no violation to tell, so this lists what the clients did and which faults came. */
 static void print_undecided_path(GString *out, const struct found *found, const struct explore_output *output)
 {
@@ -399,7 +390,7 @@ static void print_undecided_path(GString *out, const struct found *found, const 
     tally_count(record, &tally);
     bool stays_down = found->rounds != NULL && !explore_gives(plan, BUDGET_RESTARTS) && !plan->ends_faults &&
                       plan->budget[BUDGET_RESTARTS] == 0;
-    stays_down |= plan->may_stay_down && !has_restart(record);
+    stays_down |= plan->may_stay_down && first_fault(record, KINDS(FAULT_RESTART), ANY_NODE, ANY_TIME) == NULL;
     g_string_append(out, stays_down && tally.crashes > 0 ? "\n" LASTING_FAULT_HINT : "");
     g_autofree char *next = found->schedule != NULL ? repeat_of_replay(found->schedule, NULL)
                                                     : explore_command_to_keep(output, "found.schedule");

@@ -3,6 +3,7 @@
 #include "checker/subjects/lives.h"
 #include "plots/diagram/diagram.h"
 #include "protocol/flaw.h"
+#include "sim/record/queries.h"
 #include "sim/world/searched_faults.h"
 
 #define SPARE_LINES 2
@@ -23,9 +24,8 @@ void failure_screen_add_path(GString *out, const struct record *replay)
             g_string_append_printf(out, "%s%s", count++ == 0 ? "The path has these faults: " : "; ", fault);
         }
     }
-    for (guint i = 0; i < replay->observations->len; i++) {
-        const struct observation_row *said = record_observation_at(replay, i);
-        int32_t client = said->type == OBSERVE_SESSION_EXPIRED ? session_client(replay, said->any_session.session) : -1;
+    EACH_OBSERVATION (said, replay, KINDS(OBSERVE_SESSION_EXPIRED), ANY_NODE, ANY_TIME) {
+        int32_t client = session_client(replay, said->any_session.session);
         if (client >= 0) {
             g_autofree char *name = node_name_of(replay, client);
             g_string_append_printf(out, "%sthe session of %s expires",

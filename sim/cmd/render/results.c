@@ -29,6 +29,7 @@
 #include "sim/cmd/render/answers.h"
 #include "sim/cmd/render/finding_json.h"
 #include "sim/cmd/render/rule_results.h"
+#include "sim/record/queries.h"
 #include "sim/record/record_names.h"
 #include "sim/record/statements.h"
 #include "sim/record/step_check.h"
@@ -76,16 +77,10 @@ static const struct {
     {SKIP_BAD_INPUT_IN_PIECES, "bad input with tcpPieces"},
 };
 
-/* The row stands among the last ones. */
 static uint64_t skipped_step_checks(const struct record *record)
 {
-    for (guint i = record->observations->len; i-- > 0;) {
-        const struct observation *said = &g_array_index(record->observations, struct observation_row, i).observation;
-        if (said->type == OBSERVE_STEPS_CHECKED) {
-            return (uint64_t)said->steps_checked.skipped;
-        }
-    }
-    return 0;
+    const struct observation_row *row = last_observation(record, KINDS(OBSERVE_STEPS_CHECKED), ANY_NODE, ANY_TIME);
+    return row == NULL ? 0 : (uint64_t)row->steps_checked.skipped;
 }
 
 static void add_json_skipped(GString *out, const struct record *record)

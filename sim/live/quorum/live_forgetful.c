@@ -6,6 +6,7 @@
 #include "protocol/wire/frame.h"
 #include "protocol/wire/notification.h"
 #include "protocol/wire/packet.h"
+#include "sim/record/queries.h"
 
 struct memory {
     bool is_foreign, has_forgotten, has_left_out; /* the last two have been reported */
@@ -130,13 +131,10 @@ static void hear_vote(struct record *record, struct memory *memory, const struct
 static struct memory *make_memories(const struct record *record)
 {
     struct memory *memories = g_new0(struct memory, record->nodes->len);
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        if (row->observation.type == OBSERVE_FOREIGN) {
-            memories[row->node].is_foreign = true;
-            memories[row->node].server =
-                record_server_id(record, g_array_index(record->nodes, struct node_row, row->node).server);
-        }
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_FOREIGN), ANY_NODE, ANY_TIME) {
+        memories[row->node].is_foreign = true;
+        memories[row->node].server =
+            record_server_id(record, g_array_index(record->nodes, struct node_row, row->node).server);
     }
     return memories;
 }
