@@ -17,7 +17,9 @@ static void count_sayings(const struct history *history, uint64_t counts[OBSERVA
         if (row->time_ns < run->livelock_from_ns) {
             break;
         }
-        counts[row->observation.type] += row->node == run->livelock_node;
+        if (row->node == run->livelock_node && (uint32_t)row->type < OBSERVATION_COUNT) {
+            counts[row->type]++;
+        }
     }
 }
 
