@@ -3,6 +3,7 @@
 #include "checker/history/explain.h"
 #include "checker/timeline/timeline.h"
 #include "protocol/node.h"
+#include "sim/record/queries.h"
 #include "sim/record/remark.h"
 #include "sim/world/exit_words.h"
 
@@ -31,9 +32,8 @@ static struct stay stay_until(const struct record *record, int32_t client, int64
 static const struct fault_row *closing_fault(const struct stay *stay)
 {
     int32_t client = stay->begun->client, server = stay->begun->server;
-    for (guint i = 0; i < stay->record->faults->len; i++) {
-        const struct fault_row *row = record_fault_at(stay->record, i);
-        if (row->seq > stay->begun->seq && row->time_ns <= stay->lost->time_ns &&
+    EACH_FAULT (row, stay->record, ANY_KIND, ANY_NODE, up_to_ns(stay->lost->time_ns)) {
+        if (row->seq > stay->begun->seq &&
             ((fault_ends_process(row->kind) && row->node == server) ||
              (row->kind == FAULT_MOVE && row->node == client) ||
              (fault_breaks_connections(row->kind) && fault_is_between(stay->record, row, client, server)))) {
@@ -94,11 +94,9 @@ static char *first_closing(const struct stay *stay, const struct fault_row *faul
 
 static char *long_wait(const struct stay *stay)
 {
-    for (guint i = 0; i < stay->record->operations->len; i++) {
-        const struct operation_row *row = &g_array_index(stay->record->operations, struct operation_row, i);
+    EACH_OPERATION (row, stay->record, ANY_KIND, stay->begun->client, ANY_TIME) {
         int64_t waited_ns = stay->lost->time_ns - MAX(row->invoked_ns, stay->begun->time_ns);
-        if (row->client == stay->begun->client && row->returned_ns == stay->lost->time_ns &&
-            3 * waited_ns >= stay->begun->timeout_ms * (int64_t)NS_PER_MS) {
+        if (row->returned_ns == stay->lost->time_ns && 3 * waited_ns >= stay->begun->timeout_ms * (int64_t)NS_PER_MS) {
             return g_strdup_printf("after a request had waited %.3f s for its answer", (double)waited_ns / 1e9);
         }
     }
@@ -147,11 +145,9 @@ void disconnection_add_reason(GString *out, const struct record *record, int32_t
 const struct observation_row *disconnection_long_frame(const struct record *record, int32_t client,
                                                        struct period period)
 {
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_REMARK), client, between_ns(period.from_ns, period.until_ns)) {
         struct long_frame frame;
-        if (period_has(period, row->time_ns) && (client < 0 || row->node == client) &&
-            remark_read_long_frame(row, &frame)) {
+        if (remark_read_long_frame(row, &frame)) {
             return row;
         }
     }
@@ -165,10 +161,8 @@ void disconnection_add_first(GString *out, const struct record *record, int32_t 
         client = frame->node;
         period.from_ns = frame->time_ns;
     }
-    for (guint i = 0; i < record->operations->len; i++) {
-        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
-        if ((client < 0 || row->client == client) && row->xid != 0 && !operation_is_answered(row) &&
-            period_has(period, row->returned_ns)) {
+    EACH_OPERATION (row, record, ANY_KIND, client, ANY_TIME) {
+        if (row->xid != 0 && !operation_is_answered(row) && period_has(period, row->returned_ns)) {
             disconnection_add_reason(out, record, row->client, row->returned_ns);
             return;
         }

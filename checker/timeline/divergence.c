@@ -4,6 +4,7 @@
 
 #include "protocol/base/hash.h"
 #include "protocol/message.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define DESCRIPTION_MAX 400
@@ -196,11 +197,8 @@ static uint64_t last_seq_until(const struct record *record, int64_t time_ns)
         uint64_t latest = row->delivered_ns <= time_ns ? row->delivered_seq : row->sent_ns <= time_ns ? row->seq : 0;
         seq = MAX(seq, latest);
     }
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        seq = row->time_ns <= time_ns ? MAX(seq, row->seq) : seq;
-    }
-    return seq;
+    const struct observation_row *said = last_observation(record, ANY_KIND, ANY_NODE, up_to_ns(time_ns));
+    return said == NULL ? seq : MAX(seq, said->seq);
 }
 
 static struct divergence *divergence_new(const struct runs *runs, int32_t node, const int64_t times_ns[RUN_COUNT],

@@ -5,6 +5,7 @@
 #include "checker/timeline/timeline.h"
 #include "protocol/base/ensure.h"
 #include "sim/base/text/json.h"
+#include "sim/record/queries.h"
 
 #define DOUBT_SHOWN_NS INT64_C(1000000000)
 
@@ -162,18 +163,13 @@ static bool has_successful_write(const struct servers *servers, guint *next, int
 /* Real servers say nothing about themselves, a fork may lack a hook, and the times of a replay mean nothing. */
 static bool can_tell(const struct record *record)
 {
-    bool has_server = false;
-    for (guint i = 0; i < record->observations->len; i = record_next_news(record, i)) {
-        const struct observation_row *row = record_observation_at(record, i);
-        enum observation_type type = row->type;
-        bool hides_roles =
-            type == OBSERVE_UNFIT_HOOK && may_change_service((enum observation_type)row->unfit_hook.observation);
-        if (type == OBSERVE_FOREIGN || type == OBSERVE_TIMELESS || hides_roles) {
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_UNFIT_HOOK), ANY_NODE, ANY_TIME) {
+        if (may_change_service((enum observation_type)row->unfit_hook.observation)) {
             return false;
         }
-        has_server |= type == OBSERVE_RECOVERED;
     }
-    return has_server;
+    return first_observation(record, KINDS(OBSERVE_FOREIGN, OBSERVE_TIMELESS), ANY_NODE, ANY_TIME) == NULL &&
+           first_observation(record, KINDS(OBSERVE_RECOVERED), ANY_NODE, ANY_TIME) != NULL;
 }
 
 /* An own protocol's servers are the nodes that report states, or else those of its first role. */

@@ -10,6 +10,7 @@
 #include "protocol/wire/op.h"
 #include "sim/base/text/json.h"
 #include "sim/base/text/order.h"
+#include "sim/record/queries.h"
 #include "sim/record/statements.h"
 #include "sim/world/fault.h"
 
@@ -398,9 +399,8 @@ static void add_times(GString *text, const struct record *record, const struct o
 static void add_nearest_fault(GString *text, const struct record *record, const struct outage *outage)
 {
     const struct fault_row *nearest = NULL;
-    for (guint i = 0; i < record->faults->len; i++) {
-        const struct fault_row *row = record_fault_at(record, i);
-        if (!row->is_end && row->time_ns < outage->until_ns &&
+    EACH_FAULT (row, record, ANY_KIND, ANY_NODE, up_to_ns(outage->until_ns - 1)) {
+        if (!row->is_end &&
             (nearest == NULL || ABS(row->time_ns - outage->from_ns) < ABS(nearest->time_ns - outage->from_ns))) {
             nearest = row;
         }

@@ -4,6 +4,7 @@
 
 #include "checker/finding.h"
 #include "checker/timeline/disconnection.h"
+#include "sim/record/queries.h"
 
 #define FLIGHT_NS (500 * (int64_t)NS_PER_MS)
 #define SHARE_TOLD 5 /* a cause is told if it accounts for a fifth of the outage */
@@ -338,15 +339,13 @@ struct outage_causes *outage_causes_of_server(const struct record *record, int32
                                      .phases = g_array_new(FALSE, FALSE, sizeof(struct outage_phase))};
     g_array_set_clear_func(causes->phases, clear_phase);
     const struct observation_row *role = NULL;
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
-        bool is_role = said->type == OBSERVE_LOOKING || said->type == OBSERVE_ELECTED;
-        bool ends_role = said->type == OBSERVE_STEPPED_DOWN || said->type == OBSERVE_FOLLOWING ||
-                         said->type == OBSERVE_ESTABLISHED || said->type == OBSERVE_RECOVERED;
-        if (said->node == server && said->time_ns < period.until_ns && (is_role || ends_role) &&
-            (role == NULL || role->type != said->type)) {
+    EACH_OBSERVATION (said, record,
+                      KINDS(OBSERVE_LOOKING, OBSERVE_ELECTED, OBSERVE_STEPPED_DOWN, OBSERVE_FOLLOWING,
+                            OBSERVE_ESTABLISHED, OBSERVE_RECOVERED),
+                      server, up_to_ns(period.until_ns - 1)) {
+        if (role == NULL || role->type != said->type) {
             add_role(causes->phases, record, role, (struct period){period.from_ns, said->time_ns});
-            role = is_role ? said : NULL;
+            role = said->type == OBSERVE_LOOKING || said->type == OBSERVE_ELECTED ? said : NULL;
         }
     }
     add_role(causes->phases, record, role, period);

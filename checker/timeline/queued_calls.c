@@ -4,6 +4,7 @@
 #include "checker/timeline/downtime.h"
 #include "protocol/node.h"
 #include "sim/base/text/order.h"
+#include "sim/record/queries.h"
 
 /* A call whose end has not come yet. */
 struct open_call {
@@ -121,13 +122,11 @@ GArray *queued_calls_of(const struct record *record)
                             .open = open,
                             .connected_ns = connected_ns,
                             .disturbed_ns = first_disturbance_ns(record)};
-    for (guint i = 0; i < record->observations->len; i = record_next_news(record, i)) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_CALL_QUEUED, OBSERVE_CALL_DEQUEUED), ANY_NODE, ANY_TIME) {
+        follow_sessions(&queues, row->seq);
         if (row->type == OBSERVE_CALL_QUEUED) {
-            follow_sessions(&queues, row->seq);
             begin_call(&queues, row);
-        } else if (row->type == OBSERVE_CALL_DEQUEUED) {
-            follow_sessions(&queues, row->seq);
+        } else {
             end_call(&queues, key_of(row->node, row->call_dequeued.call), row->time_ns, row->seq,
                      row->call_dequeued.has_failed != 0);
         }

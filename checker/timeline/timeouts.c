@@ -1,6 +1,7 @@
 #include "checker/timeline/timeouts.h"
 
 #include "protocol/node.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define DRIFT_SHARE 8 /* a server's clock may be wrong by an eighth */
@@ -26,13 +27,13 @@ static gint compare_beginnings(gconstpointer a, gconstpointer b)
 static bool may_limits_differ(const struct record *record, int64_t time_ns)
 {
     static const char *const limits[] = {"tickTime", "initLimit", "syncLimit", NULL};
-    bool may = false;
-    for (guint i = 0; i < record->faults->len && !may; i++) {
-        const struct fault_row *row = record_fault_at(record, i);
-        g_autofree char *key = row->kind == FAULT_CONFIGURE ? record_copy(record, row->setting) : NULL;
-        may = key != NULL && (row->time_ns <= time_ns || g_strv_contains(limits, key));
+    EACH_FAULT (row, record, KINDS(FAULT_CONFIGURE), ANY_NODE, ANY_TIME) {
+        g_autofree char *key = record_copy(record, row->setting);
+        if (row->time_ns <= time_ns || g_strv_contains(limits, key)) {
+            return true;
+        }
     }
-    return may;
+    return false;
 }
 
 GArray *expiries_between(const struct record *record, int64_t from_ns, int64_t until_ns)
@@ -41,14 +42,15 @@ GArray *expiries_between(const struct record *record, int64_t from_ns, int64_t u
     g_autofree const struct observation_row **roles = g_new0(const struct observation_row *, record->nodes->len + 1);
     const struct observation_row *limits = NULL;
     bool may_differ = may_limits_differ(record, until_ns);
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
+    EACH_OBSERVATION (said, record,
+                      KINDS(OBSERVE_TIMEOUTS, OBSERVE_ELECTED, OBSERVE_FOLLOWING, OBSERVE_ESTABLISHED,
+                            OBSERVE_NEWLEADER_ACKED, OBSERVE_STEPPED_DOWN),
+                      ANY_NODE, ANY_TIME) {
         if (said->type == OBSERVE_TIMEOUTS) {
             limits = said;
-        } else if (said->type == OBSERVE_ELECTED || said->type == OBSERVE_FOLLOWING ||
-                   said->type == OBSERVE_ESTABLISHED || said->type == OBSERVE_NEWLEADER_ACKED) {
+        } else if (said->type != OBSERVE_STEPPED_DOWN) {
             roles[said->node] = said;
-        } else if (said->type == OBSERVE_STEPPED_DOWN && limits != NULL && roles[said->node] != NULL) {
+        } else if (limits != NULL && roles[said->node] != NULL) {
             const struct observation_row *role = roles[said->node];
             /* A learner that has acknowledged NEWLEADER waits for syncLimit, like one that serves. */
             bool serves = role->type != OBSERVE_ELECTED;

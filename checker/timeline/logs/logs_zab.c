@@ -4,6 +4,7 @@
 #include "protocol/node.h"
 #include "protocol/wire/packet.h"
 #include "sim/base/text/order.h"
+#include "sim/record/queries.h"
 
 enum table { OBSERVATION, FAULT, MESSAGE, OPERATION };
 
@@ -33,11 +34,10 @@ static void find_columns(struct logs *logs)
 {
     GArray *zxids = logs->zxids;
     guint count = 0;
-    for (guint i = 0; i < logs->record->observations->len; i++) {
-        const struct observation *said = &record_observation_at(logs->record, i)->observation;
-        bool is_named = said->type == OBSERVE_PROPOSED || said->type == OBSERVE_DELIVERED ||
-                        said->type == OBSERVE_RECOVERED || said->type == OBSERVE_SNAPSHOT_LOADED;
-        if (is_named && said->any_zxid.zxid > 0 && zxid_counter(said->any_zxid.zxid) != 0) {
+    EACH_OBSERVATION (said, logs->record,
+                      KINDS(OBSERVE_PROPOSED, OBSERVE_DELIVERED, OBSERVE_RECOVERED, OBSERVE_SNAPSHOT_LOADED), ANY_NODE,
+                      ANY_TIME) {
+        if (said->any_zxid.zxid > 0 && zxid_counter(said->any_zxid.zxid) != 0) {
             g_array_append_val(zxids, said->any_zxid.zxid);
         }
     }
@@ -432,9 +432,8 @@ void logs_read_zab(struct logs *logs)
     for (guint i = 0; i < record->nodes->len; i++) {
         logs->nodes[i].has_log = false;
     }
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
-        logs->nodes[row->node].has_log |= row->observation.type == OBSERVE_RECOVERED;
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_RECOVERED), ANY_NODE, ANY_TIME) {
+        logs->nodes[row->node].has_log = true;
     }
     GArray *inputs = inputs_of(record);
     for (guint i = 0; i < inputs->len; i++) {
