@@ -1,6 +1,7 @@
 #include "checker/subjects/fences.h"
 
 #include "sim/base/text/order.h"
+#include "sim/record/queries.h"
 
 struct fence {
     int64_t newest;
@@ -45,10 +46,8 @@ int64_t fences_follow(GHashTable *fences, const struct observation_row *said)
 GArray *fences_tokens(const struct record *record)
 {
     GArray *tokens = g_array_new(FALSE, FALSE, sizeof(int64_t));
-    for (guint i = record_find_news(record, 0); i < record->observations->len; i = record_next_news(record, i)) {
-        const struct observation_row *said = record_observation_at(record, i);
-        bool has_token = (said->type == OBSERVE_ACQUIRED || said->type == OBSERVE_LEADING) && said->any_hold.token != 0;
-        g_array_append_vals(tokens, &said->any_hold.token, has_token);
+    EACH_OBSERVATION (said, record, KINDS(OBSERVE_ACQUIRED, OBSERVE_LEADING), ANY_NODE, ANY_TIME) {
+        g_array_append_vals(tokens, &said->any_hold.token, said->any_hold.token != 0);
     }
     g_array_sort(tokens, order_int64);
     return tokens;

@@ -24,9 +24,8 @@ static void add_name(GString *out, const struct record *record, int32_t node)
 
 const struct session_row *session_of_client(const struct record *record, int32_t client, int64_t time_ns)
 {
-    for (guint i = record->sessions->len; i-- > 0;) {
-        const struct session_row *state = &g_array_index(record->sessions, struct session_row, i);
-        if (state->client == client && state->time_ns <= time_ns && state->session != 0) {
+    EACH_SESSION_BACKWARDS (state, record, ANY_KIND, ANY_NODE, up_to_ns(time_ns)) {
+        if (state->client == client && state->session != 0) {
             return state;
         }
     }
@@ -54,13 +53,11 @@ bool session_is_replaced(const struct record *record, int64_t session, int32_t c
 static const struct observation_row *expiry_until(const struct record *record, int64_t session, int64_t time_ns)
 {
     const struct observation_row *expiry = NULL;
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *said = record_observation_at(record, i);
+    EACH_OBSERVATION (said, record, KINDS(OBSERVE_SESSION_EXPIRED, OBSERVE_LOCAL_EXPIRED), ANY_NODE, ANY_TIME) {
         if (expiry != NULL && said->time_ns > time_ns) {
             break;
         }
-        if ((said->type == OBSERVE_SESSION_EXPIRED || said->type == OBSERVE_LOCAL_EXPIRED) &&
-            said->any_session.session == session) {
+        if (said->any_session.session == session) {
             expiry = said;
         }
     }
@@ -97,12 +94,7 @@ bool session_was_given_up(const struct record *record, const struct session_row 
 
 const struct observation_row *path_mark(const struct record *record)
 {
-    for (guint i = 0; i < record->observations->len; i++) {
-        if (record_observation_at(record, i)->type == OBSERVE_TIMELESS) {
-            return record_observation_at(record, i);
-        }
-    }
-    return NULL;
+    return first_observation(record, KINDS(OBSERVE_TIMELESS), ANY_NODE, ANY_TIME);
 }
 
 /* Only a simulated client records what it asks for. */
@@ -303,9 +295,8 @@ const char *znode_telling_child(const struct effects *effects, const char *paren
 
 void znode_add_failed_create(GString *out, const struct record *record, const char *path, int64_t until_ns)
 {
-    for (guint i = record->operations->len; i-- > 0;) {
-        const struct operation_row *call = &g_array_index(record->operations, struct operation_row, i);
-        if (opcode_is_create(call->opcode) && call->outcome != OUTCOME_OK && call->invoked_ns < until_ns &&
+    EACH_OPERATION_BACKWARDS (call, record, ANY_KIND, ANY_NODE, up_to_ns(until_ns - 1)) {
+        if (opcode_is_create(call->opcode) && call->outcome != OUTCOME_OK &&
             bytes_equal(record_octets(record, call->path), bytes_of(path))) {
             add_name(out, record, call->client);
             g_string_append_printf(out, " tried in vain to create it at %.3f s", seconds(call->invoked_ns));

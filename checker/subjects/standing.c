@@ -7,7 +7,8 @@
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
 #include "sim/record/own_words.h"
-#include "sim/world/fault.h"
+#include "sim/record/queries.h"
+#include "sim/world/exit_words.h"
 
 bool change_is_ephemeral(const struct znode_change *change)
 {
@@ -44,14 +45,8 @@ GPtrArray *standing_znodes(const struct effects *effects, int64_t time_ns)
 
 bool standing_has_died(const struct record *record, const struct operation_row *call, int64_t time_ns)
 {
-    for (guint i = 0; i < record->faults->len; i++) {
-        const struct fault_row *fault = record_fault_at(record, i);
-        if (fault->node == call->client && fault_ends_process(fault->kind) && fault->seq > call->invoked_seq &&
-            fault->time_ns < time_ns) {
-            return true;
-        }
-    }
-    return false;
+    const struct fault_row *end = process_next_end(record, call->client, call->invoked_seq, UINT64_MAX);
+    return end != NULL && end->time_ns < time_ns;
 }
 
 char *standing_owner(const struct record *record, const struct znode_change *znode, int64_t time_ns)
@@ -78,9 +73,8 @@ bool standing_watches_own(const struct record *record, const GPtrArray *znodes, 
 
 const struct operation_row *standing_last_call(const struct record *record, int32_t node, int64_t time_ns)
 {
-    for (guint i = record->operations->len; i-- > 0;) {
-        const struct operation_row *call = &g_array_index(record->operations, struct operation_row, i);
-        if (call->client == node && call->parent == 0 && !operation_is_users(call) && call->invoked_ns <= time_ns &&
+    EACH_OPERATION_BACKWARDS (call, record, ANY_KIND, ANY_NODE, up_to_ns(time_ns)) {
+        if (call->client == node && call->parent == 0 && !operation_is_users(call) &&
             !standing_is_housekeeping(record, call)) {
             return call;
         }
@@ -92,11 +86,8 @@ bool standing_is_idle_config(const struct record *record, struct pool_text znode
 {
     g_autofree char *path = record_copy(record, znode);
     /* The path may have a chroot before it. */
-    bool is_idle = g_str_has_suffix(path, PATH_CONFIG);
-    for (guint i = 0; is_idle && i < record->operations->len; i++) {
-        is_idle = record_operation_at(record, i)->opcode != OP_RECONFIG;
-    }
-    return is_idle;
+    return g_str_has_suffix(path, PATH_CONFIG) &&
+           first_operation(record, KINDS(OP_RECONFIG), ANY_NODE, ANY_TIME) == NULL;
 }
 
 bool standing_is_housekeeping(const struct record *record, const struct operation_row *call)

@@ -172,10 +172,8 @@ static bool has_said(const struct record *record, int32_t node, enum observation
 static const struct operation_row *last_call(const struct record *record, int32_t client, int32_t opcode,
                                              struct period period)
 {
-    for (guint i = record->operations->len; i-- > 0;) {
-        const struct operation_row *row = record_operation_at(record, i);
-        bool is_such = opcode == OP_CREATE ? opcode_is_create(row->opcode) : row->opcode == opcode;
-        if (is_such && (client < 0 || row->client == client) && period_has(period, row->invoked_ns)) {
+    EACH_OPERATION_BACKWARDS (row, record, ANY_KIND, client, between_ns(period.from_ns, period.until_ns)) {
+        if (opcode == OP_CREATE ? opcode_is_create(row->opcode) : row->opcode == opcode) {
             return row;
         }
     }
@@ -204,9 +202,8 @@ static const struct advice *of_lost_quorum(const struct record *record, const GA
     for (guint i = 0; i < nodes->len; i++) {
         int32_t node = (int32_t)g_array_index(nodes, guint, i);
         const struct fault_row *before = condition_at(record, node, period.from_ns).end;
-        for (guint k = 0; k < record->faults->len; k++) {
-            const struct fault_row *row = record_fault_at(record, k);
-            if (row->kind == FAULT_EXIT && row->node == node && (row == before || period_has(period, row->time_ns))) {
+        EACH_FAULT (row, record, KINDS(FAULT_EXIT), node, ANY_TIME) {
+            if (row == before || period_has(period, row->time_ns)) {
                 return fault_is_exit(row, EXIT_DISK_FULL) ? &free_disk : NULL;
             }
         }
@@ -223,10 +220,8 @@ static const struct advice *of_lost_quorum(const struct record *record, const GA
 static bool is_too_long_to_load(const struct record *record, int32_t node, int64_t until_ns)
 {
     bool is = false;
-    for (guint i = 0; i < record->observations->len && !is; i++) {
-        const struct observation_row *row = record_observation_at(record, i);
-        is = row->type == OBSERVE_UNLOADABLE && row->node == node && row->time_ns <= until_ns &&
-             row->unloadable.octets > 0;
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_UNLOADABLE), node, up_to_ns(until_ns)) {
+        is |= row->unloadable.octets > 0;
     }
     for (guint i = 0; i < record->faults->len && is; i++) {
         is = !fault_is(record_fault_at(record, i)->kind, FAULT_DAMAGES_FILE | FAULT_FAILS_DISK);
@@ -310,14 +305,9 @@ static const struct advice *of_wait(const struct finding *finding, enum measure 
 /* The client's last state with a connection until then, or NULL. */
 static const struct session_row *last_connection(const struct record *record, int32_t client, int64_t time_ns)
 {
-    for (guint i = record->sessions->len; i-- > 0;) {
-        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
-        if (row->client == client && row->time_ns <= time_ns &&
-            session_state_is_connected((enum session_state)row->state)) {
-            return row;
-        }
-    }
-    return NULL;
+    return client < 0
+               ? NULL
+               : last_session(record, KINDS(SESSION_CONNECTED, SESSION_CONNECTED_READ_ONLY), client, up_to_ns(time_ns));
 }
 
 /* The servers' first expiry of this session until then, or else that time. */
@@ -506,10 +496,9 @@ static const struct advice *of_missing_event(const struct finding *finding, cons
     }
     const struct event_row *event = &g_array_index(record->events, struct event_row, first->row);
     int64_t harm_ns = finding_harm_ns(finding);
-    for (guint i = 0; i < record->operations->len; i++) {
-        const struct operation_row *row = record_operation_at(record, i);
+    EACH_OPERATION (row, record, ANY_KIND, event->client, up_to_ns(harm_ns)) {
         bool renews = row->watch && row->returned_seq > event->seq && are_same(record, row->path, event->path);
-        if (row->client == event->client && row->invoked_ns <= harm_ns && (renews || row->opcode == OP_ADD_WATCH)) {
+        if (renews || row->opcode == OP_ADD_WATCH) {
             return NULL;
         }
     }
@@ -597,10 +586,8 @@ static const struct advice *of_exception(const struct finding *finding, const st
 
 static bool gets_other_session(const struct record *record, const struct operation_row *row)
 {
-    for (guint i = 0; i < record->sessions->len; i++) {
-        const struct session_row *later = &g_array_index(record->sessions, struct session_row, i);
-        if (later->client == row->client && later->time_ns > row->invoked_ns && later->state == SESSION_CONNECTED &&
-            later->session != row->session) {
+    EACH_SESSION (later, record, KINDS(SESSION_CONNECTED), row->client, since_ns(row->invoked_ns + 1)) {
+        if (later->session != row->session) {
             return true;
         }
     }

@@ -10,6 +10,7 @@
 #include "sim/base/host/interrupt.h"
 #include "sim/base/host/lost.h"
 #include "sim/clients/workload_recipe.h"
+#include "sim/record/queries.h"
 
 #define RERUN_CPU_SECONDS 30U
 #define RERUNS_LEAST 5U
@@ -74,8 +75,8 @@ static struct record *perform(struct rerun *rerun, enum record_level level)
 static guint count_exits(const struct record *record)
 {
     guint exits = 0;
-    for (guint i = 0; i < record->faults->len; i++) {
-        exits += record_fault_at(record, i)->kind == FAULT_EXIT;
+    EACH_FAULT (row, record, KINDS(FAULT_EXIT), ANY_NODE, ANY_TIME) {
+        exits++;
     }
     return exits;
 }
