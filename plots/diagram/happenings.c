@@ -9,6 +9,7 @@
 #include "protocol/wire/op.h"
 #include "sim/record/fields/recorded_fields.h"
 #include "sim/record/observation_info.h"
+#include "sim/record/queries.h"
 #include "sim/record/record_names.h"
 
 /* ---- which ------------------------------------------------------------------------------------------------------- */
@@ -115,13 +116,7 @@ int32_t happening_node(const struct record *record, const struct happening *happ
 
 bool node_has_streams(const struct record *record, int32_t node)
 {
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        if (row->node == node && row->observation.type == OBSERVE_STREAM_DIALED) {
-            return true;
-        }
-    }
-    return false;
+    return node >= 0 && first_observation(record, KINDS(OBSERVE_STREAM_DIALED), node, ANY_TIME) != NULL;
 }
 
 /* ---- in words -------------------------------------------------------------------------------------------------------- */

@@ -5,6 +5,7 @@
 #include "sim/base/text/plural.h"
 #include "sim/plugin/plugin.h"
 #include "sim/record/node_ranges.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define LINES_MAX 12U
@@ -31,12 +32,7 @@ bool *mishaps_find_overtaken(const struct record *record)
 
 bool mishaps_are_possible(const struct record *record)
 {
-    for (guint i = 0; i < record->faults->len; i++) {
-        if (g_array_index(record->faults, struct fault_row, i).kind == FAULT_DATAGRAMS) {
-            return true;
-        }
-    }
-    return false;
+    return first_fault(record, KINDS(FAULT_DATAGRAMS), ANY_NODE, ANY_TIME) != NULL;
 }
 
 /* Returns the seq of the last message that arrived on the same way, or else of the first one that was sent there. */
@@ -68,9 +64,8 @@ static bool may_drop(const struct record *record, const struct fault_row *fault,
 
 static bool has_fault_since(const struct record *record, const struct message_row *message, uint64_t seq)
 {
-    for (guint i = record->faults->len; i-- > 0;) {
-        const struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
-        if (row->seq > seq && may_drop(record, row, message)) {
+    EACH_FAULT_BACKWARDS (row, record, ANY_KIND, ANY_NODE, after_seq(seq)) {
+        if (may_drop(record, row, message)) {
             return true;
         }
     }
@@ -80,17 +75,13 @@ static bool has_fault_since(const struct record *record, const struct message_ro
 /* A record has no row for the end of a connection, so this goes by what its two nodes did. */
 static bool may_have_closed(const struct record *record, const struct message_row *message, uint64_t opened)
 {
-    for (guint i = 0; i < record->sessions->len; i++) {
-        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
-        if (row->seq > opened && (row->client == message->from || row->client == message->to) &&
-            row->state != SESSION_CONNECTED) {
+    EACH_SESSION (row, record, ANY_KIND, ANY_NODE, after_seq(opened)) {
+        if ((row->client == message->from || row->client == message->to) && row->state != SESSION_CONNECTED) {
             return true;
         }
     }
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        if (row->seq > opened && (row->node == message->from || row->node == message->to) &&
-            (row->type == OBSERVE_LOOKING || row->type == OBSERVE_STEPPED_DOWN)) {
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_LOOKING, OBSERVE_STEPPED_DOWN), ANY_NODE, after_seq(opened)) {
+        if (row->node == message->from || row->node == message->to) {
             return true;
         }
     }

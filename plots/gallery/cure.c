@@ -6,6 +6,7 @@
 #include "checker/subjects/fences.h"
 #include "plots/slide/slide.h"
 #include "sim/base/host/status.h"
+#include "sim/record/queries.h"
 
 /* How far the search through the record has come. */
 struct search {
@@ -33,9 +34,8 @@ static bool has_token(enum observation_type type)
 static bool cite_observation(struct search *search, const char *event)
 {
     const struct record *record = search->record;
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        if (row->seq > search->after_seq && row->time_ns >= search->from_ns &&
+    EACH_OBSERVATION (row, record, ANY_KIND, ANY_NODE, since_ns(search->from_ns)) {
+        if (row->seq > search->after_seq &&
             is_called(record, WORD_OBSERVATION, (int32_t)row->observation.type, row->node, event)) {
             g_autofree char *words = diagram_describe_observation(record, &row->observation);
             if (has_token(row->observation.type)) {
@@ -54,11 +54,10 @@ static bool cite_observation(struct search *search, const char *event)
 static bool cite_operation(struct search *search, const char *event)
 {
     const struct record *record = search->record;
-    for (guint i = 0; i < record->operations->len; i++) {
-        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
-        if (row->invoked_seq > search->after_seq && row->invoked_ns >= search->from_ns && row->parent == 0 &&
+    EACH_OPERATION (row, record, ANY_KIND, ANY_NODE, since_ns(search->from_ns)) {
+        if (row->invoked_seq > search->after_seq && row->parent == 0 &&
             is_called(record, WORD_OPERATION, row->opcode, row->client, event)) {
-            finding_cite(search->events, EVIDENCE_OPERATION, i, "");
+            finding_cite(search->events, EVIDENCE_OPERATION, index_of_operation(record, row), "");
             search->after_seq = row->invoked_seq;
             return true;
         }
@@ -117,9 +116,7 @@ static void add_refusals(const struct search *search, struct diagram *picture)
 {
     const struct record *record = search->record;
     g_autoptr(GHashTable) fences = fences_new();
-    for (guint i = 0; i < record->observations->len && record_observation_at(record, i)->seq <= search->after_seq;
-         i++) {
-        const struct observation_row *said = record_observation_at(record, i);
+    EACH_OBSERVATION (said, record, ANY_KIND, ANY_NODE, before_seq(search->after_seq + 1)) {
         int64_t newest = fences_follow(fences, said);
         if (newest != 0 && newest > said->accessed.token) {
             g_autofree char *words =

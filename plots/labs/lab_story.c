@@ -11,6 +11,7 @@
 #include "plots/story/diagnosis_text.h"
 #include "plots/story/program_text.h"
 #include "sim/plugin/exec/exec.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define WIDTH 100
@@ -56,10 +57,8 @@ static bool has_written(const struct record *record, int32_t node)
 static void add_forgetful(GString *out, const struct plugin_program *program, const struct record *record,
                           int64_t failed_ns)
 {
-    for (guint i = 0; i < record->faults->len && program->files.count > 0; i++) {
-        const struct fault_row *row = &g_array_index(record->faults, struct fault_row, i);
-        if (row->kind == FAULT_RESTART && row->node >= 0 && row->time_ns <= failed_ns &&
-            !has_written(record, row->node)) {
+    EACH_FAULT (row, record, KINDS(FAULT_RESTART), ANY_NODE, up_to_ns(failed_ns)) {
+        if (program->files.count > 0 && row->node >= 0 && !has_written(record, row->node)) {
             struct bytes name =
                 record_octets(record, g_array_index(record->nodes, struct node_row, (guint)row->node).name);
             g_string_append_printf(out, "  %.*s started again at %.3f s without any file: it remembered nothing.\n",

@@ -8,6 +8,7 @@
 #include "protocol/flaw.h"
 #include "sim/base/text/number_table.h"
 #include "sim/base/text/order.h"
+#include "sim/record/queries.h"
 
 #define STEPS_USUAL 13U
 #define STEPS_MANY 17U    /* even of key steps, unless the user has added some */
@@ -278,9 +279,8 @@ static GArray *array_of(guint size, GDestroyNotify clear)
 
 static void look_at_recipes(struct lesson_builder *builder)
 {
-    const struct record *record = builder->record;
-    for (guint i = record_find_news(record, 0); i < record->observations->len; i = record_next_news(record, i)) {
-        const struct observation_row *said = record_observation_at(record, i);
+    EACH_OBSERVATION (said, builder->record, KINDS(OBSERVE_LEADING, OBSERVE_WAITING, OBSERVE_ACQUIRED), ANY_NODE,
+                      ANY_TIME) {
         builder->lesson->has_election |= said->type == OBSERVE_LEADING;
         builder->has_recipes |= said->type == OBSERVE_WAITING;
         builder->shares_lock |= said->type == OBSERVE_ACQUIRED && said->acquired.limit != 1;

@@ -6,6 +6,7 @@
 #include "plots/lesson/lesson_builder.h"
 #include "protocol/commit/commit.h"
 #include "sim/record/final_read.h"
+#include "sim/record/queries.h"
 
 /* ---- atomic commit ---- */
 
@@ -165,10 +166,8 @@ static const char *words_of_peace(struct lesson_builder *builder)
         }
     }
     guint asked = 0, lost = 0;
-    for (guint i = 0; i < record->operations->len; i++) {
-        const struct operation_row *call = record_operation_at(record, i);
-        bool counts = call->parent == 0 && !operation_is_final_read(call) &&
-                      call->invoked_ns < builder->order->scenario->run_for_ns - AT_ONCE_NS;
+    EACH_OPERATION (call, record, ANY_KIND, ANY_NODE, up_to_ns(builder->order->scenario->run_for_ns - AT_ONCE_NS - 1)) {
+        bool counts = call->parent == 0 && !operation_is_final_read(call);
         asked += counts;
         lost += counts && !operation_is_answered(call);
     }

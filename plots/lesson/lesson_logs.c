@@ -3,6 +3,7 @@
 #include "plots/lesson/lesson_builder.h"
 #include "protocol/wire/op.h"
 #include "protocol/wire/packet.h"
+#include "sim/record/queries.h"
 
 #define NUMBER_MAX 999999999U /* a greater value is no count of a user's */
 #define ENTRIES_MAX 2000U
@@ -24,13 +25,11 @@ static const char *words_of_entry(struct lesson_builder *builder, const struct l
 static bool was_ordered(const struct record *record, int32_t node, int64_t time_ns)
 {
     bool was = false;
-    for (guint i = record_find_news(record, 0);
-         i < record->observations->len && record_observation_at(record, i)->time_ns <= time_ns;
-         i = record_next_news(record, i)) {
-        const struct observation_row *said = record_observation_at(record, i);
-        if (said->node == node && said->type == OBSERVE_SYNC_RECEIVED) {
+    EACH_OBSERVATION (said, record, KINDS(OBSERVE_SYNC_RECEIVED, OBSERVE_RECOVERED, OBSERVE_FOLLOWING), node,
+                      up_to_ns(time_ns)) {
+        if (said->type == OBSERVE_SYNC_RECEIVED) {
             was = said->sync_received.method != PACKET_DIFF;
-        } else if (said->node == node && (said->type == OBSERVE_RECOVERED || said->type == OBSERVE_FOLLOWING)) {
+        } else {
             was &= said->type == OBSERVE_FOLLOWING && said->time_ns == time_ns;
         }
     }

@@ -8,6 +8,7 @@
 #include "protocol/wire/op.h"
 #include "protocol/wire/record.h"
 #include "sim/base/text/order.h"
+#include "sim/record/queries.h"
 
 #define FEW_CLIENTS 4U
 #define BOXES_MAX 500U
@@ -55,10 +56,8 @@ static void tell_first_connections(struct lesson_builder *builder)
     g_autoptr(GString) ties = g_string_new(NULL);
     g_autofree bool *is_told = g_new0(bool, record->nodes->len);
     const struct session_row *first = NULL, *last = NULL;
-    for (guint i = 0; i < record->sessions->len; i++) {
-        const struct session_row *row = session_at(record, i);
-        if (is_connected(row) && !is_told[row->client] &&
-            (first == NULL || row->time_ns < first->time_ns + 2000 * MS)) {
+    EACH_SESSION (row, record, KINDS(SESSION_CONNECTED, SESSION_CONNECTED_READ_ONLY), ANY_NODE, ANY_TIME) {
+        if (!is_told[row->client] && (first == NULL || row->time_ns < first->time_ns + 2000 * MS)) {
             g_string_append_printf(text, "%s%s%s to %s", first == NULL ? "" : ", and ",
                                    words_of_node(builder, row->client), first == NULL ? " connects" : "",
                                    words_of_node(builder, row->server));
@@ -206,14 +205,10 @@ static void tell_events(struct lesson_builder *builder, enum weight weight)
                                           [EVENT_NODE_CHILDREN_CHANGED] = "has other children"};
     const struct record *record = builder->record;
     g_autofree bool *runs_recipe = g_new0(bool, record->nodes->len);
-    for (guint i = record_find_news(record, 0); i < record->observations->len; i = record_next_news(record, i)) {
-        runs_recipe[record_observation_at(record, i)->node] |=
-            record_observation_at(record, i)->type == OBSERVE_WAITING;
+    EACH_OBSERVATION (said, record, KINDS(OBSERVE_WAITING), ANY_NODE, ANY_TIME) {
+        runs_recipe[said->node] = true;
     }
-    bool may_last = false;
-    for (guint i = 0; i < record->operations->len; i++) {
-        may_last |= record_operation_at(record, i)->opcode == OP_ADD_WATCH;
-    }
+    bool may_last = first_operation(record, KINDS(OP_ADD_WATCH), ANY_NODE, ANY_TIME) != NULL;
     for (guint i = 0; i < record->events->len; i++) {
         const struct event_row *event = &g_array_index(record->events, struct event_row, i);
         if (event->type >= EVENT_NODE_CREATED && event->type <= EVENT_NODE_CHILDREN_CHANGED &&
@@ -312,9 +307,9 @@ void tell_sessions(struct lesson_builder *builder)
     tell_states(builder, are_few ? WEIGHT_USUAL : WEIGHT_DETAIL);
     tell_events(builder, record->events->len <= FEW_CLIENTS ? WEIGHT_HIGH : WEIGHT_DETAIL);
     guint expiries = 0;
-    for (guint i = record_find_news(record, 0); i < record->observations->len; i = record_next_news(record, i)) {
-        if (record_observation_at(record, i)->type == OBSERVE_SESSION_EXPIRED && expiries++ < BOXES_MAX) {
-            tell_expiry(builder, record_observation_at(record, i), WEIGHT_HIGH);
+    EACH_OBSERVATION (said, record, KINDS(OBSERVE_SESSION_EXPIRED), ANY_NODE, ANY_TIME) {
+        if (expiries++ < BOXES_MAX) {
+            tell_expiry(builder, said, WEIGHT_HIGH);
         }
     }
     add_queues(builder);

@@ -4,6 +4,7 @@
 #include "plots/slide/slide.h"
 #include "plots/slide/slide_story.h"
 #include "sim/base/text/order.h"
+#include "sim/record/queries.h"
 
 #define MOMENTS_MAX 2000U /* of a run without a violation; later faults and leaders are no moments */
 
@@ -19,11 +20,8 @@ static void add_moments_of_peace(const struct record *record, GArray *moments)
     for (guint i = 0; i < MIN(record->faults->len, MOMENTS_MAX); i++) {
         g_array_append_val(moments, g_array_index(record->faults, struct fault_row, i).time_ns);
     }
-    for (guint i = 0; i < record->observations->len && moments->len < MOMENTS_MAX; i++) {
-        const struct observation_row *said = &g_array_index(record->observations, struct observation_row, i);
-        if (said->observation.type == OBSERVE_ESTABLISHED) {
-            g_array_append_val(moments, said->time_ns);
-        }
+    EACH_OBSERVATION (said, record, KINDS(OBSERVE_ESTABLISHED), ANY_NODE, ANY_TIME) {
+        g_array_append_vals(moments, &said->time_ns, moments->len < MOMENTS_MAX);
     }
     if (moments->len == 0) {
         int64_t beginning = 0;

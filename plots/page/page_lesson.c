@@ -3,6 +3,7 @@
 #include "checker/drivers/debug/saved_what_if.h"
 #include "checker/drivers/expect/expect.h"
 #include "checker/history/history.h"
+#include "checker/subjects/lives.h"
 #include "plots/page/page.h"
 #include "plots/page/page_data.h"
 #include "plots/page/page_frame.h"
@@ -257,12 +258,8 @@ static void add_pictures(GString *json, const struct lesson *lesson)
 /* The leader times a session, but the page shows that at its client. */
 static int32_t node_of_timer(const struct record *record, const struct timer_run *run)
 {
-    for (guint i = 0; run->timer == TIMER_SESSION && i < record->sessions->len; i++) {
-        if ((uint64_t)g_array_index(record->sessions, struct session_row, i).session == run->subject) {
-            return g_array_index(record->sessions, struct session_row, i).client;
-        }
-    }
-    return run->node;
+    int32_t client = run->timer == TIMER_SESSION ? session_client(record, (int64_t)run->subject) : -1;
+    return client < 0 ? run->node : client;
 }
 
 static bool is_near_step(const struct lesson *lesson, const struct timer_run *run)

@@ -19,6 +19,7 @@
 #include "plots/story/data_text.h"
 #include "plots/story/diagnosis_text.h"
 #include "sim/record/added_requests.h"
+#include "sim/record/queries.h"
 
 #define WIDTH 120
 
@@ -70,11 +71,7 @@ static void add_violation(GString *out, const struct record *record, const struc
 static void add_leaders(GString *out, const struct record *record)
 {
     g_string_append(out, "\nLeaders and their epochs:\n");
-    for (guint i = 0; i < record->observations->len; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        if (row->observation.type != OBSERVE_ESTABLISHED && row->observation.type != OBSERVE_STEPPED_DOWN) {
-            continue;
-        }
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_ESTABLISHED, OBSERVE_STEPPED_DOWN), ANY_NODE, ANY_TIME) {
         char *name = node_name_of(record, row->node);
         if (row->observation.type == OBSERVE_ESTABLISHED) {
             g_string_append_printf(
