@@ -3,10 +3,8 @@
 
 #include "checker/history/history.h"
 #include "checker/subjects/standing.h"
-#include "plots/diagram/diagram.h"
 #include "plots/lesson/lesson_builder.h"
 #include "protocol/wire/op.h"
-#include "protocol/wire/record.h"
 #include "sim/base/text/order.h"
 #include "sim/record/queries.h"
 
@@ -118,44 +116,17 @@ static void tell_states(struct lesson_builder *builder, enum weight weight)
     }
 }
 
-static int64_t applied_until(const struct record *record, int32_t server, uint64_t seq)
-{
-    int64_t zxid = 0;
-    for (guint i = 0; i < record->observations->len && record_observation_at(record, i)->seq < seq; i++) {
-        const struct observation_row *said = record_observation_at(record, i);
-        zxid = said->node != server              ? zxid
-               : said->type == OBSERVE_DELIVERED ? MAX(zxid, said->delivered.zxid)
-               : said->type == OBSERVE_FOLLOWING
-                   ? MAX(said->following.zxid, zxid_make((uint32_t)said->following.epoch, 0))
-               : said->type == OBSERVE_ESTABLISHED ? zxid_make((uint32_t)said->established.epoch, 0)
-               : said->type == OBSERVE_LOOKING     ? 0
-                                                   : zxid;
-    }
-    return zxid;
-}
-
 /* A server that serves takes no client that has seen more than it has. */
 static void tell_refusals(struct lesson_builder *builder)
 {
-    const struct record *record = builder->record;
-    for (guint i = 0, count = 0; i < record->messages->len && count < HANDSHAKES_MAX; i++) {
-        const struct message_row *row = record_message_at(record, i);
-        if (row->channel != CHANNEL_CLIENT || row->delivered_seq == 0 || !record_node_at(record, row->to)->is_server ||
-            strcmp(diagram_name_message(record, row), "connect") != 0) {
-            continue;
-        }
-        struct jute_reader reader = jute_reader_of_bytes(record_octets(record, row->octets));
-        struct connect_request request;
-        jute_read_int32(&reader);
-        connect_request_read(&reader, &request);
-        count += request.last_zxid_seen > 0;
-        int64_t applied = request.last_zxid_seen > 0 ? applied_until(record, row->to, row->delivered_seq) : 0;
-        if (applied > 0 && applied < request.last_zxid_seen) {
-            propose(
-                builder,
-                (struct proposal){row->delivered_ns, row->delivered_seq, row->from, WEIGHT_HIGH, .look = STEP_PLAIN},
-                "%s turns " WHO " away, because the client has seen newer data than this server has.",
-                words_of_node(builder, row->to));
+    guint count = 0;
+    EACH_OBSERVATION (said, builder->record, KINDS(OBSERVE_TURNED_AWAY), ANY_NODE, ANY_TIME) {
+        if (count++ < HANDSHAKES_MAX) {
+            propose(builder,
+                    (struct proposal){said->time_ns, said->seq, (int32_t)said->turned_away.client, WEIGHT_HIGH,
+                                      .look = STEP_PLAIN},
+                    "%s turns " WHO " away, because the client has seen newer data than this server has.",
+                    words_of_node(builder, said->node));
         }
     }
 }
