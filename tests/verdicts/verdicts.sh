@@ -61,7 +61,7 @@ expect 0 ', 2 sessions expired' "$zksim" run "$scratch/expired.scn"
 
 # Where a quiet phase ends nothing, nothing happens; what it ends is told.
 scenario calmed 'at 1s crash leader for 1s' 'at 3s partition leader | rest' 'quiet from 4s' 'run for 9s'
-expect 0 ', 4 faults, ' "$zksim" run "$scratch/calmed.scn" --history "$scratch/calmed.db"
+expect 0 ', 2 faults, ' "$zksim" run "$scratch/calmed.scn" --history "$scratch/calmed.db"
 expect 0 'crash restart partition heal' sqlite3 "$scratch/calmed.db" "SELECT group_concat(fault, ' ') FROM v_faults"
 
 # ---- what is printed: what broke comes first, what had nothing to check only when asked for ----

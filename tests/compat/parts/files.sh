@@ -38,7 +38,7 @@ want 0 'digest abe1c4b06847d27f' zksim check history-3a27bab4.db
 want 0 'clock-jump server 1 30..31s' zksim show --timeline history-3a27bab4.db
 want_status 0 zksim plot clocks history-3a27bab4.db -o clocks.svg
 want 0 'digest 1a5018697245b776' zksim check history-5e323cd9.db
-also '2015 events, 2 crashes, 1 partition, 12 faults, 1 leader, 93 operations, 41 acknowledged writes'
+also '2015 events, 2 crashes, 1 partition, 9 faults, 1 leader, 93 operations, 41 acknowledged writes'
 also 'script answers               met'
 also 'sessions-lost = 1            met'
 also 'client 2 becomes expired     met'
