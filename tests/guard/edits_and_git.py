@@ -46,7 +46,8 @@ def test_two_harmless_edits_that_work_only_together():
     project = Path(tempfile.mkdtemp(dir=SCRATCH.name))
     (project / "pair.py").write_text(PAIR)
     (project / "pair.scn").write_text("protocol pair.py\nnodes 3 node\nrun for 1s\nalways at most 1 leads\n")
-    shell(project, f"git init -q && {COMMIT} && sed -i 's/\\"go\\"/\\"lead\\"/; s/== 1:/>= 1:/' pair.py")
+    shell(project, f"git init -q && {COMMIT}")
+    (project / "pair.py").write_text(PAIR.replace('"go"', '"lead"').replace("== 1:", ">= 1:"))
     has(shell(project, GUARD, 1), "With only 1 of the 3 edits applied", "+ if zksim.number() >= 1:")
 
 
