@@ -138,7 +138,8 @@ int32_t server_without_leader(const struct record *record, int32_t client, int64
     struct timeline *timeline = timeline_new(record, TIMELINE_SERVER_LINKS);
     timeline_advance(timeline, time_ns);
     const int32_t server = timeline->nodes[client].server, leader = timeline->leader;
-    const bool is_cut_off = server >= 0 && leader >= 0 && server != leader && timeline->nodes[server].serves &&
+    const bool is_cut_off = server >= 0 && leader >= 0 && server != leader &&
+                            (guint)MAX(server, leader) < timeline->links.count && timeline->nodes[server].serves &&
                             !timeline->nodes[server].is_paused &&
                             ((links_state(&timeline->links, (guint)server, (guint)leader) |
                               links_state(&timeline->links, (guint)leader, (guint)server)) &

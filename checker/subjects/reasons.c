@@ -225,8 +225,8 @@ static bool decides_by_timeouts(struct scenario_line line)
 static void add_lone_abort(GString *out, const struct finding *finding)
 {
     const struct record *record = finding->record;
-    g_string_append(out, " With termination=timeouts, a site decides alone when its timer fires. It commits if it is "
-                         "precommitted, and otherwise aborts.");
+    g_string_append(out, " With termination=timeouts, a site that has not restarted decides alone when its timer "
+                         "fires. It commits if it is precommitted, and otherwise aborts.");
     for (guint i = 0; i < finding->evidence->len; i++) {
         const struct evidence *cited = finding_evidence_at(finding, i);
         const struct observation_row *decision =
@@ -235,8 +235,9 @@ static void add_lone_abort(GString *out, const struct finding *finding)
             continue;
         }
         const struct observation_row *last =
-            last_observation(record, KINDS(OBSERVE_COMMIT_PRECOMMITTED), decision->node, before_seq(decision->seq));
-        if (last == NULL || last->commit_precommitted.transaction != decision->commit_decided.transaction) {
+            last_observation(record, KINDS(OBSERVE_COMMIT_PRECOMMITTED, OBSERVE_COMMIT_RECOVERED), decision->node,
+                             before_seq(decision->seq));
+        if (last == NULL) {
             g_autofree char *name = node_name_of(record, decision->node);
             g_string_append_printf(out, " %s was not precommitted yet.", name);
             return;
@@ -262,7 +263,7 @@ void reason_of_commit(GString *out, const struct finding *finding)
     struct scenario_line line = {0};
     const char *protocol =
         statements_next(record_statements(finding->record), STATEMENT_ATOMIC_COMMIT, &line) ? line_peek(&line) : NULL;
-    if (protocol != NULL && finding->guarantee == GUARANTEE_AC_AGREEMENT && decides_by_timeouts(line)) {
+    if (g_strcmp0(protocol, "3pc") == 0 && finding->guarantee == GUARANTEE_AC_AGREEMENT && decides_by_timeouts(line)) {
         add_lone_abort(out, finding);
         return;
     }

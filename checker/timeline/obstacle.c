@@ -820,7 +820,7 @@ static bool clients_are_turned_away(const struct scene *scene)
     const struct observation_row *last = NULL;
     for (guint node = 0; node < scene->timeline->record->nodes->len; node++) {
         const struct observation_row *refusal = scene->timeline->nodes[node].refusal;
-        if (is_waiting(scene, node) && refusal == NULL) {
+        if (is_waiting(scene, node) && (refusal == NULL || !scene->timeline->nodes[refusal->node].serves)) {
             return false;
         }
         last = is_waiting(scene, node) ? refusal : last;

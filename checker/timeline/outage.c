@@ -274,7 +274,7 @@ static struct outage_causes *explain(const struct demand *demand, int32_t client
         *has_refusals |=
             wait->is_lost && wait->has_reply && wait->until_ns >= outage.from_ns && wait->until_ns <= outage.until_ns;
     }
-    outage.waits = demand->waits;
+    outage.waits = client < 0 ? demand->waits : NULL;
     outage.is_of_writes = demand->is_of_writes;
     outage.is_of_users = demand->is_of_users;
     outage.asks = asks;

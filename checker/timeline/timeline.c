@@ -89,6 +89,16 @@ static void redial(struct timeline *timeline, const struct observation_row *vote
     }
 }
 
+static void end_backoffs_of_client(struct timeline *timeline, guint client)
+{
+    for (guint i = timeline->backoffs->len; i-- > 0;) {
+        const struct held_connection *held = held_at(timeline, i);
+        if (held->backoff.channel == CHANNEL_CLIENT && held_connection_dialer(held) == client) {
+            g_array_remove_index(timeline->backoffs, i);
+        }
+    }
+}
+
 /* The next time at which a backoff ends or begins to count. */
 static int64_t next_backoff_change(const struct timeline *timeline, int64_t now_ns)
 {
@@ -301,6 +311,7 @@ static int64_t follow_sessions(struct timeline *timeline, int64_t now_ns, uint64
         }
         timeline->nodes[row->client].server = row->state == SESSION_CONNECTED ? row->server : -1;
         timeline->nodes[row->client].refusal = NULL;
+        end_backoffs_of_client(timeline, (guint)row->client);
         timeline->nodes[row->client].is_blackholed = timeline->nodes[row->client].met_blackhole = false;
     }
     return RECORD_NEVER;

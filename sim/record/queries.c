@@ -76,13 +76,10 @@ static const GArray *table_of(const struct row_query *query, size_t *row_octets)
         *row_octets = sizeof(struct session_row);
         return record->sessions;
     case TABLE_OF_OPERATIONS:
-        *row_octets = sizeof(struct operation_row);
-        return record->operations;
-    case TABLE_OF_EVENTS:
         break;
     }
-    *row_octets = sizeof(struct event_row);
-    return record->events;
+    *row_octets = sizeof(struct operation_row);
+    return record->operations;
 }
 
 static inline struct row_key key_of(enum row_table table, const void *row)
@@ -91,7 +88,6 @@ static inline struct row_key key_of(enum row_table table, const void *row)
     const struct fault_row *fault = row;
     const struct session_row *session = row;
     const struct operation_row *call = row;
-    const struct event_row *event = row;
     switch (table) {
     case TABLE_OF_OBSERVATIONS:
         return (struct row_key){said->type, said->node, said->time_ns, said->seq};
@@ -100,11 +96,9 @@ static inline struct row_key key_of(enum row_table table, const void *row)
     case TABLE_OF_SESSIONS:
         return (struct row_key){session->state, session->client, session->time_ns, session->seq};
     case TABLE_OF_OPERATIONS:
-        return (struct row_key){call->opcode, call->client, call->invoked_ns, call->invoked_seq};
-    case TABLE_OF_EVENTS:
         break;
     }
-    return (struct row_key){event->type, event->client, event->time_ns, event->seq};
+    return (struct row_key){call->opcode, call->client, call->invoked_ns, call->invoked_seq};
 }
 
 /* A row that was loaded or made without a seq is in each range that does not limit it from below. */

@@ -64,7 +64,7 @@ static inline struct row_range before_seq(uint64_t seq)
     return between_seqs(0, seq);
 }
 
-enum row_table { TABLE_OF_OBSERVATIONS, TABLE_OF_FAULTS, TABLE_OF_SESSIONS, TABLE_OF_OPERATIONS, TABLE_OF_EVENTS };
+enum row_table { TABLE_OF_OBSERVATIONS, TABLE_OF_FAULTS, TABLE_OF_SESSIONS, TABLE_OF_OPERATIONS };
 
 struct row_query {
     const struct record *record;
@@ -98,7 +98,6 @@ QUERY_LOOKUPS(observation, TABLE_OF_OBSERVATIONS)
 QUERY_LOOKUPS(fault, TABLE_OF_FAULTS)
 QUERY_LOOKUPS(session, TABLE_OF_SESSIONS)
 QUERY_LOOKUPS(operation, TABLE_OF_OPERATIONS)
-QUERY_LOOKUPS(event, TABLE_OF_EVENTS)
 
 #define QUERY_LOOP(name, table, step, row, ...)                                                                        \
     for (const struct name##_row *row = NULL; (row = step(QUERY_OF(table, __VA_ARGS__), row)) != NULL;)
@@ -108,7 +107,6 @@ QUERY_LOOKUPS(event, TABLE_OF_EVENTS)
 #define EACH_FAULT(...) QUERY_LOOP(fault, TABLE_OF_FAULTS, query_next, __VA_ARGS__)
 #define EACH_SESSION(...) QUERY_LOOP(session, TABLE_OF_SESSIONS, query_next, __VA_ARGS__)
 #define EACH_OPERATION(...) QUERY_LOOP(operation, TABLE_OF_OPERATIONS, query_next, __VA_ARGS__)
-#define EACH_EVENT(...) QUERY_LOOP(event, TABLE_OF_EVENTS, query_next, __VA_ARGS__)
 #define EACH_OBSERVATION_BACKWARDS(...) QUERY_LOOP(observation, TABLE_OF_OBSERVATIONS, query_previous, __VA_ARGS__)
 #define EACH_FAULT_BACKWARDS(...) QUERY_LOOP(fault, TABLE_OF_FAULTS, query_previous, __VA_ARGS__)
 #define EACH_SESSION_BACKWARDS(...) QUERY_LOOP(session, TABLE_OF_SESSIONS, query_previous, __VA_ARGS__)

@@ -27,7 +27,7 @@ static struct random *line_of(struct clockwork *clockwork, uint32_t from, uint32
 /* ---- sending ---- */
 
 static inline duration_ns draw_latency(struct clockwork *clockwork, uint32_t from, uint32_t to, struct random *line,
-                                       const struct path *path)
+                                       const struct path *path, duration_ns *lost_ns)
 {
     duration_ns latency = draw_delay(clockwork, &clockwork->config.line.latency, line, from, to);
     latency += distance_between(&clockwork->config.distances, from, to);
@@ -41,6 +41,7 @@ static inline duration_ns draw_latency(struct clockwork *clockwork, uint32_t fro
         }
         fault_strikes(clockwork->world, FAULT_LOSS, from, to, 0);
         latency += retransmit;
+        *lost_ns += retransmit;
         retransmit *= 2;
     }
     return latency;
@@ -81,11 +82,11 @@ static void cut_slow_message(struct clockwork *clockwork, uint32_t index, uint64
 }
 
 /* Nothing else in a record shows which connection a lossy path holds up.  A single retransmission is not worth a row. */
-static void note_loss(const struct world *world, uint32_t index, instant_ns sent, instant_ns arrival)
+static void note_loss(const struct world *world, uint32_t index, instant_ns arrival)
 {
     const struct connection *of = &world->network.connections[index / 2];
-    if (world->record != NULL && arrival - sent >= NOTED_LOSS_NS &&
-        (of->channel == CHANNEL_QUORUM || of->channel == CHANNEL_CLIENT) && of->ends[0].state == END_UP) {
+    if (world->record != NULL && (of->channel == CHANNEL_QUORUM || of->channel == CHANNEL_CLIENT) &&
+        of->ends[0].state == END_UP) {
         remark_add_backoff(world->record, of->ends[index % 2].node, (int64_t)world->now,
                            (struct backoff){of->ends[1 - index % 2].node, of->channel, (int64_t)arrival, index % 2 == 0,
                                             .is_of_loss = true});
@@ -117,10 +118,11 @@ static bool stamp(struct clockwork *clockwork, uint32_t index, uint32_t from, ui
         duration_ns delay = is_damped && segment->kind == SEGMENT_OCTETS ? damp_vote(link, segment, world->now) : 0;
         instant_ns left = card > 0 ? clockwork_leave_card(clockwork, from, link, length) : world->now;
         instant_ns sent = transmit(link, clockwork->ns_per_kib, length, left);
-        instant_ns arrival = sent + delay + draw_latency(clockwork, from, to, line, path);
+        duration_ns lost_ns = 0;
+        instant_ns arrival = sent + delay + draw_latency(clockwork, from, to, line, path, &lost_ns);
         instant_ns before = link->stamped == 0 ? 0 : link_segment(link, link->stamped - 1)->arrival;
-        if (path->loss_ppm > 0 && arrival > before) {
-            note_loss(world, index, sent, arrival);
+        if (lost_ns >= NOTED_LOSS_NS && arrival > before) {
+            note_loss(world, index, arrival);
         }
         segment->arrival = later(arrival, before);
         link->stamped++;
@@ -168,7 +170,8 @@ static void send_afresh(struct clockwork *clockwork, const struct connection *of
 {
     struct random *line = line_of(clockwork, from, to);
     const struct path *path = network_path(&clockwork->world->network, from, to);
-    instant_ns arrival = next_try(clockwork, of, link) + draw_latency(clockwork, from, to, line, path);
+    instant_ns arrival =
+        next_try(clockwork, of, link) + draw_latency(clockwork, from, to, line, path, &(duration_ns){0});
     for (uint32_t i = 0; i < link->stamped; i++) {
         struct segment *segment = link_segment(link, i);
         segment->arrival = later(segment->arrival, arrival);
@@ -246,7 +249,7 @@ static uint32_t draw_pieces(struct clockwork *clockwork, uint32_t index, uint32_
     bool is_rest = link_segment(link, 0)->ahead > 0;
     struct pieces pieces = pieces_draw(network, index, clockwork->config.pieces_ppm, now, line);
     if (pieces.is_cut) {
-        instant_ns arrival = now + draw_latency(clockwork, from, to, line, path);
+        instant_ns arrival = now + draw_latency(clockwork, from, to, line, path, &(duration_ns){0});
         note_cut(clockwork, from, to, is_rest, arrival - now);
         for (uint32_t i = pieces.more + 1; i < link->stamped; i++) {
             link_segment(link, i)->arrival = later(link_segment(link, i)->arrival, arrival);

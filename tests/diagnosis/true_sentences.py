@@ -17,7 +17,7 @@ def run(status, text):
 def test_sites_that_decide_by_their_own_timers():
     text = run(1, "atomic-commit 3pc coordinator=TM participants=A,B termination=timeouts; run for 10s; "
                "when TM sends precommit to A partition TM | B; when A receives precommit crash TM")
-    has(text, "a site decides alone when its timer fires", "B was not precommitted")
+    has(text, "decides alone when its timer fires", "B was not precommitted")
     check("one of them is precommitted" not in text, text)
 
 
@@ -27,7 +27,20 @@ def test_a_follower_that_refuses_a_client():
                "at 30s partition client 1 | server 2; expect sessions-lost = 0")
     has(text, "server-1 was serving, but refused the client", "write after each election",
         "server-1 refused client-1, which had seen the later zxid 0x200000000")
-    check("Remedy" not in text, text)
+
+
+def test_a_refused_client_that_is_then_cut_off():
+    text = run(1, "clients 1; script client 1 at 2,1 retried: create /a, at 40s get /a; set sessionTimeout 30s; "
+               "at 5s partition client 1 | server 1 for 40s; at 10s crash server 3; "
+               "at 50s partition client 1 | server 2; "
+               "when turned-away isolate client 1 for 40s; run for 99s; expect sessions-lost = 0")
+    has(text, "refused the client", "the client reached none of it")
+
+
+def test_a_slow_link_that_rarely_loses_a_packet():
+    text = run(0, "network wan; workload register rate=5/s; at 5s slow-link clients | servers 5000% for 9s; "
+               "at 5s loss clients | servers 0.01% for 9s; run for 25s")
+    check("longest outage: nobody" in text and "lost packets" not in text, text)
 
 
 def test_a_holder_whose_server_has_lost_its_leader():

@@ -45,7 +45,8 @@ def test_a_loop_that_a_new_timer_would_end_is_refused():
 
 
 def test_a_loop_beside_zookeeper_needs_no_ping():
-    session = "\n    def start(self):\n        zksim.zk_open(self.session)\n\n    def session(self, news):\n        pass\n"
+    session = "\n    def start(self):\n        zksim.zk_open(self.session)\n\n" \
+              "    def session(self, news):\n        pass\n"
     (FOLDER / "recipe.py").write_text((FOLDER / "duel.py").read_text() + session)
     text = (FOLDER / "duel.scn").read_text().replace("duel.py", "recipe.py; servers 1; explore faults none")
     has(explore(0, text, "--search=states"), "warning: a livelock can break")

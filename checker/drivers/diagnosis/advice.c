@@ -75,8 +75,9 @@ static const struct advice write_after_election = {"write-after-election",
                                                    "Let some client write after each election. Until then, followers "
                                                    "refuse a client that has read at the new leader."};
 static const struct advice outlast_follower = {
-    "outlast-sync-limit", "Make sessionTimeout at least 1.5 x syncLimit x tickTime, so that a server without a leader "
-                          "drops its clients before their sessions expire. That does not cover a pause. " FENCING};
+    "outlast-sync-limit",
+    "Make sessionTimeout and maxSessionTimeout at least 1.5 x syncLimit x tickTime, so that a server without a leader "
+    "drops its clients before their sessions expire. That does not cover a pause. " FENCING};
 static const struct advice fence = {"fence",
                                     "A holder can lose its session without noticing, whatever the timeout. " FENCING};
 static const struct advice stop_holding = {
@@ -330,13 +331,12 @@ static const struct advice *of_timeout(const struct record *record, const struct
     if (end != NULL && end->time_ns <= from_ns) {
         return &close_session;
     }
-    /* Any other zxid is that of a transaction, which the server only lacks for a while. */
+    const struct advice *advice = of_silence(record, connection->client, (struct period){from_ns, until_ns});
     const struct observation_row *refusal =
         last_refusal(record, connection->client, between_ns(connection->time_ns, until_ns));
-    if (refusal != NULL && zxid_counter(refusal->turned_away.seen) == 0) {
-        return &write_after_election;
-    }
-    return of_silence(record, connection->client, (struct period){from_ns, until_ns});
+    /* Any other zxid is that of a transaction, which the server only lacks for a while. */
+    const bool is_ahead = refusal != NULL && zxid_counter(refusal->turned_away.seen) == 0;
+    return advice == NULL && is_ahead ? &write_after_election : advice;
 }
 
 static const struct advice *of_lost_connection(const struct record *record, int32_t client, int64_t time_ns)
@@ -749,11 +749,6 @@ static bool follows_broken_guarantee(const struct finding *finding)
         does = is_of_zookeeper(other) && finding_harm_ns(other) <= finding_harm_ns(finding);
     }
     return does;
-}
-
-bool advice_rules_out_timeouts(const struct advice *advice)
-{
-    return advice == &write_after_election;
 }
 
 const struct advice *advice_for(const struct finding *finding)

@@ -16,7 +16,4 @@ struct advice {
 /* Returns a constant, or NULL. */
 const struct advice *advice_for(const struct finding *finding);
 
-/* Whether the harm would come with any timeouts, so that others can only make this scenario miss it. */
-bool advice_rules_out_timeouts(const struct advice *advice);
-
 #endif

@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "checker/drivers/diagnosis/advice.h"
 #include "checker/drivers/runs/own_protocol.h"
 #include "checker/passes/rules/expectations.h"
 #include "sim/timing/setting_spelling.h"
@@ -407,8 +406,7 @@ static bool may_change_procedure(const struct reruns *reruns, const struct cause
 /* Chaos draws settings for each seed. */
 static bool is_tunable(const struct reruns *reruns)
 {
-    return expectation_is_missed(reruns->finding) && !reruns->scenario->has_chaos &&
-           !advice_rules_out_timeouts(advice_for(reruns->finding));
+    return expectation_is_missed(reruns->finding) && !reruns->scenario->has_chaos;
 }
 
 bool remedy_is_possible(const struct reruns *reruns, const struct causes *causes)

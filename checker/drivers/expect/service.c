@@ -5,7 +5,7 @@
 #include "sim/world/exit_words.h"
 #include "sim/world/fault.h"
 
-/* ---- nobody served -------------------------------------------------------------------------------------------------- */
+/* ---- nobody served ---------------------------------------------------------------------------------------------- */
 
 /* Real servers, which 'zksim record' stands in front of, say nothing about themselves: only their answers tell. */
 static bool has_answered(const struct record *record)
@@ -71,7 +71,7 @@ char *service_missing(const struct record *record)
     return servers == 0 || has_served(record, servers) ? NULL : excuses_of_servers(record);
 }
 
-/* ---- limits ----------------------------------------------------------------------------------------------------------- */
+/* ---- limits ----------------------------------------------------------------------------------------------------- */
 
 char *service_limit(const struct record *record)
 {

@@ -159,13 +159,12 @@ static void each_table_has_its_kind_node_and_time(void)
         const uint64_t seq = (uint64_t)i;
         g_array_append_vals(record->faults, &(struct fault_row){10 * i, seq, .kind = 7, .node = i % 2}, 1);
         g_array_append_vals(record->sessions, &(struct session_row){i % 2, 7, .time_ns = 10 * i, .seq = seq}, 1);
-        g_array_append_vals(record->events, &(struct event_row){i % 2, 7, .time_ns = 10 * i, .seq = seq}, 1);
         g_array_append_vals(record->operations,
                             &(struct operation_row){i % 2, 7, .invoked_ns = 10 * i, .invoked_seq = seq}, 1);
     }
     CHECK_INT(last_fault(record, KINDS(7), 1, up_to_ns(29))->seq, 1);
     CHECK_INT(first_session(record, KINDS(7), 1, after_seq(1))->time_ns, 30);
-    CHECK_INT(last_event(record, ANY_KIND, ANY_NODE, before_seq(3))->time_ns, 20);
+    CHECK_INT(last_session(record, ANY_KIND, ANY_NODE, before_seq(3))->time_ns, 20);
     CHECK_INT(first_operation(record, KINDS(8, 7), 0, since_ns(20))->invoked_seq, 2);
     CHECK(first_fault(record, KINDS(8), ANY_NODE, ANY_TIME) == NULL);
     record_free(record);
