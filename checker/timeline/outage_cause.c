@@ -152,16 +152,6 @@ static void add_free_stretch(struct tally_of_causes *tally, const struct timelin
     }
 }
 
-/* The request that ends an outage takes its usual time. */
-static void drop_last_answer(GArray *phases)
-{
-    struct outage_phase *last = phases->len < 2 ? NULL : &g_array_index(phases, struct outage_phase, phases->len - 1);
-    if (last != NULL && last->until_ns - last->from_ns < BRIEF_NS && g_str_equal(last->text, UNEXPLAINED)) {
-        last[-1].until_ns = last->until_ns;
-        g_array_set_size(phases, phases->len - 1);
-    }
-}
-
 static void add_stretch(struct tally_of_causes *tally, const struct timeline *timeline, int64_t from_ns,
                         int64_t until_ns)
 {
@@ -268,7 +258,6 @@ struct outage_causes *outage_causes_new(const struct record *record, const struc
         from_ns = change_ns;
     }
     timeline_free(timeline);
-    drop_last_answer(tally.phases);
     int64_t length_ns = outage->until_ns - outage->from_ns;
     const struct part *longest = is_explained(&tally, length_ns) ? main_part(&tally) : NULL;
     struct outage_causes *causes = g_new(struct outage_causes, 1);

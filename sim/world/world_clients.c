@@ -64,7 +64,8 @@ void world_check_admission(struct world *world, uint32_t index, conn_id conn, ui
     struct server_status status;
     if (closes && claimed > applied && role_status(world, index, &status) && status.serving) {
         world_observe(world, index,
-                      &(struct observation){OBSERVE_TURNED_AWAY, .turned_away = {client, claimed, applied}});
+                      &(struct observation){OBSERVE_TURNED_AWAY,
+                                            .turned_away = {.client = client, .seen = claimed, .delivered = applied}});
     } else if (!closes && goes_on && claimed > applied) {
         world_observe(world, index,
                       &(struct observation){OBSERVE_ADMITTED, .admitted = {.seen = claimed, .delivered = applied}});

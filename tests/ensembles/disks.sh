@@ -16,7 +16,7 @@ expect 0 'truncate of snapshot, while becoming the leader' sqlite3 "$scratch/poi
 # ---- faults ----
 expect 0 '0 not as expected' "$zksim" sweep "$incidents/disk-replaced.scn" --seeds "1..$(volume 5 60)" -j 1
 printf '%s\n' 'servers 3' 'workload register rate=3/s' 'at 2s wipe-disk servers' 'run for 20s' > "$scratch/refused.scn"
-expect 1 'does not show why; no waiting client had a connection' "$zksim" run "$scratch/refused.scn"
+expect 1 'refused client-3, which had seen the later zxid' "$zksim" run "$scratch/refused.scn"
 expect 0 '; no waiting client had a connection' "$zksim" run "$incidents/disk-replaced.scn"
 for name in empty-disk-and-laggard old-backups two-empty-disks; do
     sed 's/^expect *violated available/expect available/; /^expect *violated/d' "$incidents/$name.scn" > "$scratch/$name.scn"
