@@ -8,6 +8,7 @@
 #include "checker/drivers/runs/scenario_files.h"
 #include "checker/passes/check_all.h"
 #include "sim/base/host/interrupt.h"
+#include "sim/base/host/machine_share.h"
 #include "sim/base/host/scratch.h"
 #include "sim/base/host/terminal.h"
 #include "sim/base/text/shell_word.h"
@@ -272,8 +273,10 @@ static bool write_page(struct guard *guard, struct guard_failure *failure, const
     terminal_progress(guard_share(guard), "testing the causes");
     const struct child_limits of_one_run = guard->limits;
     if (!guard_has_small_budget(guard) && guard->base.program == NULL) {
-        /* The reruns are processes of their own, so only real time limits them all. */
-        guard->limits.wall_ns = (MAX(guard_left_us(guard), 0) + least_us(guard)) * 1000;
+        /* The reruns are processes of their own, so only real time limits them all.  They use every processor. */
+        const int64_t time_ns = (MAX(guard_left_us(guard), 0) + least_us(guard)) * 1000;
+        const unsigned processors = MAX(machine_share().processors, guard->jobs);
+        guard->limits.wall_ns = guard->counts_cpu ? time_ns / processors * guard->jobs : time_ns;
     }
     g_autoptr(child_process) job = guard_run_job(guard, builder, environment);
     bool is_late = guard->limits.wall_ns != 0 && job->excess == CHILD_OVER_TIME;
