@@ -20,14 +20,14 @@ leads = zksim.observation("leads")
 
 class Node(zksim.Node):
     def start(self):
-        zksim.send_all(Node, {"type": "note", "word": "go"})
+        zksim.send_all(Node, {"type": "note", "word": 55})
 
     def lead(self):
         if zksim.number() == 1:
             leads()
 
     def on_note(self, sender, message):
-        if message["word"] == "go":
+        if message["word"] == 55:
             self.lead()
 """
 
@@ -47,7 +47,7 @@ def test_two_harmless_edits_that_work_only_together():
     (project / "pair.py").write_text(PAIR)
     (project / "pair.scn").write_text("protocol pair.py\nnodes 3 node\nrun for 1s\nalways at most 1 leads\n")
     shell(project, f"git init -q && {COMMIT}")
-    (project / "pair.py").write_text(PAIR.replace('"go"', '"lead"').replace("== 1:", ">= 1:"))
+    (project / "pair.py").write_text(PAIR.replace("55", "77").replace("== 1:", ">= 1:"))
     has(shell(project, GUARD, 1), "With only 1 of the 3 edits applied", "+ if zksim.number() >= 1:")
 
 
