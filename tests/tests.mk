@@ -28,6 +28,13 @@ $(B)/conformance_player: $(B)/tests/apache/conformance_player.o $(B)/libsim.a $(
 	$(PROGRESS)
 	$(CC) $(OPTIMISE) $(LINK) $^ -o $@ $(HOST_LDLIBS)
 
+# zksim with sites that defer to each other for ever, for explore/stuck_sites.py.  Its object comes before the library's.
+$(B)/stuck/site.c: protocol/commit/site.c
+	@mkdir -p $(@D) && sed 's/sender < self->config.site/sender != self->config.site/' $< > $@
+$(B)/stuck/zksim: $(B)/stuck/site.c $(B)/sim/cmd/main.o $(B)/libcommands.a $(LIBRARIES)
+	$(PROGRESS)
+	$(CC) $(filter-out -MMD -MP,$(CFLAGS)) $(LINK) $^ -o $@ $(HOST_LDLIBS)
+
 # No fuzz target needs the figures or the explorer.
 $(B)/libfuzzed.a: $(call objects,$(filter-out checker/explore/%,$(CHECKER)))
 $(B)/fuzz_%: $(B)/tests/fuzz/fuzz_%.o $(B)/libfuzzed.a $(B)/libsim.a $(B)/libprotocol.a
@@ -59,6 +66,7 @@ try = $(ONE_MAKE) -j$$(($$(nproc) + 1)) -k -Otarget RUN=$(1) PROGRAM=$(3) SUITES
 PROGRAM := build/zksim
 $(foreach test,installed completion manual lecturers,$(eval ARGUMENT_install/$(test).sh := build/installed/usr))
 ARGUMENT_screens/readme.sh :=
+ARGUMENT_explore/stuck_sites.py := $(B)/stuck/zksim
 argument = $(if $(filter undefined,$(origin ARGUMENT_$(1))),$(PROGRAM),$(ARGUMENT_$(1)))
 TRY = $(if $(filter long,$(RUN)),ZKSIM_SLOW=1) tests/support/try.sh $(LOGS)/$(RUN)
 try-unit: FORCE
@@ -89,7 +97,7 @@ test: $(if $(IS_LONG),setup-lint,setup-libraft setup-java) setup-c-client setup-
 	@$(if $(ONLY),,$(ONE_MAKE) try-make/guard RUN=$(TEST_RUN))
 	@$(call try,$(TEST_RUN),$(call tests_of,$(TEST_RUN)),$(TESTED))
 test-programs: FORCE
-	@$(SUBMAKE) all $(B)/run-tests purity build/test-path/python3 $(TESTED)
+	@$(SUBMAKE) all $(B)/run-tests $(B)/stuck/zksim purity build/test-path/python3 $(TESTED)
 	@rm -rf build/installed && $(ONE_MAKE) install LTO= DESTDIR=build/installed PREFIX=/usr
 
 .PHONY: check quick costs test-coverage

@@ -5,8 +5,10 @@
 
 static bool is_about_waiting(const struct story *story)
 {
+    const enum guarantee_id id = story->finding->guarantee;
     return story->finding->kind == VIOLATION_NO_PROGRESS || story->finding->kind == VIOLATION_LEADS_TO ||
-           story->finding->guarantee == GUARANTEE_AVAILABLE_AFTER_HEAL;
+           story->finding->kind == VIOLATION_EXPECTATION || id == GUARANTEE_AVAILABLE_AFTER_HEAL ||
+           id == GUARANTEE_AC_NON_BLOCKING || id == GUARANTEE_NO_ABANDONED_LOCK || id == GUARANTEE_NO_FORGOTTEN_TASK;
 }
 
 static const struct observation_row *find_part(const struct story *story, enum schedule_part part)

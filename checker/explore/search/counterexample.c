@@ -68,6 +68,11 @@ struct schedule *counterexample_schedule(const struct explorer *explorer, const 
     return schedule;
 }
 
+void counterexample_let_time_pass(struct schedule *schedule, bool keeps_faults)
+{
+    *(keeps_faults ? &schedule->wait_ns : &schedule->settle_ns) = keeps_faults ? SETTLE_NS : UNAVAILABLE_NS;
+}
+
 static const char *outcome_name(const struct explorer *explorer, guint index)
 {
     return g_array_index(explorer->monitors.outcomes, struct watched_outcome, index).expected.name;
@@ -97,7 +102,7 @@ static bool misses_outcome(const struct explorer *explorer, const struct record 
     return does;
 }
 
-uint64_t counterexample_decide(const struct explorer *explorer, const GArray *path)
+uint64_t counterexample_decide(const struct explorer *explorer, const GArray *path, uint64_t *violated)
 {
     struct schedule *schedule = counterexample_schedule(explorer, path);
     schedule->wait_ns = SETTLE_NS;
@@ -107,13 +112,17 @@ uint64_t counterexample_decide(const struct explorer *explorer, const GArray *pa
     check_all(record);
     schedule_free(schedule);
     uint64_t failing = 0;
+    *violated = 0;
     for (uint64_t rest = explorer->judged & explorer->monitors.guarantees; rest != 0; rest &= rest - 1) {
         const char *name = guarantee_info(first_of(rest))->name;
-        bool is_named = (explorer->monitors.named & rest & -rest) != 0;
+        /* Sites alone wait for nothing but their timers, so one that is still in doubt never passes. */
+        bool is_named = (explorer->monitors.named & rest & -rest) != 0 ||
+                        (first_of(rest) == GUARANTEE_AC_NON_BLOCKING && explorer->monitors.servers == 0);
         bool fails = first_of(rest) == GUARANTEE_RULES ? misses_outcome(explorer, record)
                                                        : main_finding(record, name) != NULL ||
                                                              (is_named && unknown_row(explorer, record, name) != NULL);
         failing |= fails ? rest & -rest : 0;
+        *violated |= main_finding(record, name) != NULL ? rest & -rest : 0;
     }
     record_free(record);
     return failing;

@@ -29,12 +29,14 @@ static inline uint64_t counterexamples_replayed(const struct counterexamples *se
 
 /* Returns a schedule of the explorer's scenario with these moves, which are struct move. */
 struct schedule *counterexample_schedule(const struct explorer *explorer, const GArray *path);
+/* Lets as much time follow its moves as the checks of a built-in protocol need. */
+void counterexample_let_time_pass(struct schedule *schedule, bool keeps_faults);
 /* Replays such a schedule into the record.  False if a move cannot happen. */
 bool counterexample_perform(const struct explorer *explorer, const struct schedule *schedule, struct record *record);
 
 /* Replays a path (of struct move) whose end the monitors leave undecided, and lets time pass after it.  Returns the
- * watched guarantees that are then violated, or named and still unknown. */
-uint64_t counterexample_decide(const struct explorer *explorer, const GArray *path);
+ * watched guarantees that are then violated, or named and still unknown.  `violated` gets only the former. */
+uint64_t counterexample_decide(const struct explorer *explorer, const GArray *path, uint64_t *violated);
 
 /* Replays a path for each guarantee that the search saw broken.  NULL if there is none.  The search cannot go on after it. */
 struct counterexamples *counterexamples_new(struct explorer *explorer);

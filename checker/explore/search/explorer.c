@@ -525,7 +525,7 @@ static bool names_ends(const struct monitor_config *monitors)
            (monitors->outcomes->len > 0 || (monitors->named & monitor_covered_in_time()) != 0);
 }
 
-static uint64_t replay_undecided(void *self, const uint32_t *events, uint32_t count)
+static uint64_t replay_undecided(void *self, const uint32_t *events, uint32_t count, uint64_t *violated)
 {
     struct explorer *explorer = self;
     g_autoptr(GArray) moves = g_array_new(FALSE, FALSE, sizeof(struct move));
@@ -535,7 +535,7 @@ static uint64_t replay_undecided(void *self, const uint32_t *events, uint32_t co
     /* If only a site in doubt has led here, the replay must not blame what the search excuses, such as an abort after
      * an early timeout. */
     const bool is_of_doubt = explorer->monitors.servers == 0 || !names_ends(&explorer->monitors);
-    return counterexample_decide(explorer, moves) &
+    return counterexample_decide(explorer, moves, violated) &
            (is_of_doubt ? UINT64_C(1) << GUARANTEE_AC_NON_BLOCKING : UINT64_MAX);
 }
 
@@ -561,6 +561,7 @@ static bool make_search(struct explorer *explorer, const struct search_options *
         with_start.replay = replay_undecided;
     }
     with_start.replay_lasso = lasso_replay;
+    with_start.fails_livelocks = explorer->plan.fair > 0;
     with_start.replay_self = explorer;
     with_start.may_be_resumed = explorer->files.has_checkpoint;
     struct explore_plan plan = explorer->plan;

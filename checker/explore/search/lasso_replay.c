@@ -23,7 +23,8 @@ static void mark(void *self)
 static const struct bound_rule *rule_of(const struct explorer *explorer, const struct lasso *lasso)
 {
     const uint32_t rule = lasso->obligation.rule;
-    return rule == OBLIGATION_OF_RECOVERY ? NULL : &explorer->monitors.rules.all[rule];
+    return rule == OBLIGATION_OF_RECOVERY || explorer->monitors.plugins == 0 ? NULL
+                                                                             : &explorer->monitors.rules.all[rule];
 }
 
 static bool has_fault(const GArray *moves)
@@ -42,19 +43,27 @@ static int64_t time_to_miss(const struct bound_rule *rule)
     return MIN(within_ns + (int64_t)NS_PER_SECOND, SCENARIO_TIME_NS_MAX);
 }
 
-/* Only a timed run records which nodes reach each other, so a trap under lasting faults gets no loop. */
+/* Only a timed run records which nodes reach each other, so a plug-in's trap under lasting faults gets no loop.  Nor does
+ * one of ZooKeeper: the graph leaves out the pings, and time has to show that they change nothing. */
+static bool repeats_trap(const struct explorer *explorer, bool keeps_faults)
+{
+    return explorer->monitors.plugins != 0 ? !keeps_faults : explorer->monitors.servers == 0;
+}
+
 static struct schedule *schedule_of(const struct explorer *explorer, const struct lasso *lasso,
                                     const struct marked_moves *path)
 {
     const struct bound_rule *rule = rule_of(explorer, lasso);
     const bool keeps_faults = lasso->obligation.keeps_faults;
     struct schedule *schedule = counterexample_schedule(explorer, path->moves);
-    schedule->shows = g_strdup(guarantee_info(rule == NULL ? GUARANTEE_AVAILABLE_AFTER_HEAL : GUARANTEE_RULES)->name);
-    if (lasso->kind == LASSO_LIVELOCK || (lasso->kind == LASSO_TRAP && !keeps_faults)) {
+    schedule->shows = g_strdup(guarantee_info(obligation_guarantee(explorer->space, lasso->obligation.rule))->name);
+    if (lasso->kind == LASSO_LIVELOCK || (lasso->kind == LASSO_TRAP && repeats_trap(explorer, keeps_faults))) {
         schedule->loop_from = path->marks[1];
         schedule->loop_ns = time_to_miss(rule);
-        schedule->quiet_moves = rule == NULL || (has_fault(path->moves) && !keeps_faults) ? path->marks[0] : 0;
+        schedule->quiet_moves = !keeps_faults && (rule == NULL || has_fault(path->moves)) ? path->marks[0] : 0;
         schedule->within_ns = rule == NULL ? RECOVERY_NS : rule->within_ns;
+    } else if (explorer->monitors.plugins == 0) {
+        counterexample_let_time_pass(schedule, keeps_faults);
     } else if (lasso->obligation.kind == RULE_AGREE) {
         schedule->settle_ns = (int64_t)NS_PER_MS; /* the rule gives the nodes its own time */
         schedule->reads_finally = true;
@@ -64,8 +73,20 @@ static struct schedule *schedule_of(const struct explorer *explorer, const struc
     return schedule;
 }
 
+static const char *describe_built_in_wait(enum guarantee_id id)
+{
+    return id == GUARANTEE_AC_NON_BLOCKING     ? "a running site is in doubt"
+           : id == GUARANTEE_NO_ABANDONED_LOCK ? "a client waits for a lock that nobody holds"
+           : id == GUARANTEE_NO_FORGOTTEN_TASK ? "a task waits for a worker"
+           : id == GUARANTEE_RULES             ? "a script waits at an 'await'"
+                                               : "some servers do not serve or some requests have no answer";
+}
+
 static char *describe_wait(const struct explorer *explorer, const struct lasso *lasso)
 {
+    if (explorer->monitors.plugins == 0) {
+        return g_strdup(describe_built_in_wait(obligation_guarantee(explorer->space, lasso->obligation.rule)));
+    }
     const char *node = explorer->monitors.names[lasso->obligation.node];
     if (lasso->obligation.kind == RULE_LEADS_TO) {
         const struct program_names *names = &explorer->scenario->plugins.program->observations;
@@ -114,8 +135,7 @@ enum verdict lasso_replay(void *self, const uint32_t *events, uint32_t count, co
     if (counterexample_perform(explorer, schedule, record)) {
         check_all(record);
     }
-    const struct bound_rule *rule = rule_of(explorer, lasso);
-    const struct verdict_row *row = verdict_named(record, rule == NULL ? schedule->shows : rule->text);
+    const struct verdict_row *row = verdict_named(record, obligation_name(explorer->space, lasso->obligation.rule));
     const bool is_idle = row == NULL || (row->verdict == VERDICT_HOLDS && row->checked == 0);
     const enum verdict verdict = is_idle ? VERDICT_UNKNOWN : row->verdict;
     if (verdict == VERDICT_VIOLATED) {

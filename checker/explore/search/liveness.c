@@ -7,8 +7,13 @@
 #define UNTIMED_LEAST 200000U
 #define UNTIMED_PER_STATE 4U
 #define TIMED_LEAST 2000U
+#define TIMED_LEAST_OF_SITES 50000U /* the steps of an atomic commit are cheap */
 #define STATES_PER_TIMED 2U
 #define BYTES_PER_VERTEX 512U /* of --memory; its edges and marks lie outside the shared region */
+/* A number of ZooKeeper's grows with nearly each retry, so its states rarely form a cycle, and the ends of its paths are
+ * judged without the graph.  Unless --fair asks for livelocks, its graph is small, and the search keeps its speed. */
+#define ZOOKEEPER_ROOTS 5000U
+#define ZOOKEEPER_ROOM 20000U
 #define CONTINUATION_STEPS_LEAST 100000U
 #define REPLAYS_MAX 32U         /* that find nothing; each takes as long as a run */
 #define FINAL_STATES_MAX 1024U  /* in its place, if they can show that `agree in the end` holds */
@@ -21,11 +26,21 @@ struct liveness {
     struct states *states;
     uint32_t *untimed; /* in the region, for a pass that is resumed: see struct pending_graph */
     GArray *obligations;
+    uint32_t taken; /* the states of the search below it become roots */
+    uint32_t room;  /* for states of the graph */
 };
 
-struct liveness *liveness_new(struct shared *shared, struct space *space)
+static bool is_of_zookeeper(const struct space *space)
 {
-    struct states *states = obligations_prepare(space) ? states_new(shared, pending_width(space), true) : NULL;
+    return space_has_servers(space) && !space_has_plugins(space);
+}
+
+struct liveness *liveness_new(struct shared *shared, struct space *space, bool must_recover, bool is_fair)
+{
+    const uint32_t room = (uint32_t)MIN(shared->limit / BYTES_PER_VERTEX, UINT32_MAX / 2);
+    const bool is_small = !is_fair && is_of_zookeeper(space);
+    struct states *states =
+        obligations_prepare(space, must_recover) ? states_new(shared, pending_width(space), true) : NULL;
     struct progress *progress = states == NULL ? NULL : progress_new(shared, space, 0);
     bool is_old;
     uint32_t *untimed = progress == NULL ? NULL : shared_make(shared, sizeof *untimed, &is_old);
@@ -34,8 +49,14 @@ struct liveness *liveness_new(struct shared *shared, struct space *space)
         return NULL;
     }
     struct liveness *liveness = g_new(struct liveness, 1);
-    *liveness = (struct liveness){shared, space,   progress,
-                                  states, untimed, g_array_new(FALSE, FALSE, sizeof(struct obligation))};
+    *liveness = (struct liveness){shared,
+                                  space,
+                                  progress,
+                                  states,
+                                  untimed,
+                                  g_array_new(FALSE, FALSE, sizeof(struct obligation)),
+                                  is_small ? MIN(room, ZOOKEEPER_ROOTS) : room,
+                                  is_small ? MIN(room, ZOOKEEPER_ROOM) : room};
     return liveness;
 }
 
@@ -46,19 +67,17 @@ void liveness_free(struct liveness *liveness)
     g_free(liveness);
 }
 
-static uint32_t room_of(const struct liveness *liveness)
-{
-    return (uint32_t)MIN(liveness->shared->limit / BYTES_PER_VERTEX, UINT32_MAX / 2);
-}
-
 bool liveness_takes(const struct liveness *liveness, uint32_t state)
 {
-    return state < room_of(liveness);
+    return state < liveness->taken;
 }
 
 void liveness_hold(struct liveness *liveness, const uint32_t *vector, uint32_t state, GArray *held,
                    struct space_sight *sight)
 {
+    if (!liveness_takes(liveness, state) && !space_has_plugins(liveness->space)) {
+        return;
+    }
     g_array_set_size(liveness->obligations, 0);
     obligations_list(liveness->space, vector, liveness->obligations);
     for (guint i = 0; i < liveness->obligations->len; i++) {
@@ -71,6 +90,9 @@ void liveness_hold(struct liveness *liveness, const uint32_t *vector, uint32_t s
             states_hold(liveness->states, held, pending, pending, (struct states_origin){state, PENDING_ROOT});
         }
         sight->exhausted |= healing.exhausted;
+        if (!space_has_plugins(liveness->space)) {
+            continue;
+        }
         if (healing.overflow) {
             space_mark(liveness->space, MARKS_UNDECIDED, MARK(obligation->rule));
         } else if (obligation->rule != OBLIGATION_OF_RECOVERY && obligation->kind != RULE_AGREE) {
@@ -135,6 +157,12 @@ static const struct obligation *obligation_at(const struct pass *pass, uint32_t 
     return pending_graph_obligation(&pass->pending, id);
 }
 
+/* A plug-in is judged within its plan.  The ends of a built-in protocol's paths get further timers anyway. */
+static uint32_t states_to_judge(const struct pass *pass)
+{
+    return space_has_plugins(pass->liveness->space) ? pass->pending.untimed : pass->pending.graph.vertices->len;
+}
+
 static bool is_unsettled(const struct pass *pass, uint32_t id)
 {
     return !pass->has_violation && (pass->settled & MARK(obligation_at(pass, id)->rule)) == 0;
@@ -143,8 +171,12 @@ static bool is_unsettled(const struct pass *pass, uint32_t id)
 static void mark_rule(const struct pass *pass, enum mark_kind kind, uint32_t id)
 {
     const uint32_t rule = obligation_at(pass, id)->rule;
-    bool is_of_invariant = rule == MARK_INVARIANT && kind == MARKS_BROKEN; /* recovery has that index too */
-    space_mark(pass->liveness->space, kind, is_of_invariant ? 0 : MARK(rule));
+    const struct space *space = pass->liveness->space;
+    if (kind == MARKS_BROKEN) {
+        space_mark(space, kind, obligation_line_mark(space, rule));
+    } else if (space_has_plugins(space) || kind == MARKS_LIVELOCKED || kind == MARKS_COLLIDING) {
+        space_mark(space, kind, MARK(rule)); /* what the graph of a built-in protocol leaves open, its ends decide */
+    }
 }
 
 static void settle_as(struct pass *pass, enum mark_kind kind, uint32_t id)
@@ -211,7 +243,8 @@ static bool decide(struct pass *pass, enum lasso_kind kind, uint32_t id, struct 
         settle_as(pass, MARKS_LIVELOCKED, id);
     } else if (verdict == VERDICT_VIOLATED) {
         settle_as(pass, MARKS_BROKEN, id);
-        pass->has_violation = rule == OBLIGATION_OF_RECOVERY || !space_passes_rule(pass->liveness->space, rule);
+        const uint64_t line = obligation_line_mark(pass->liveness->space, rule);
+        pass->has_violation = line == 0 || !space_passes_rule(pass->liveness->space, (uint32_t)__builtin_ctzll(line));
     } else if (verdict == VERDICT_UNKNOWN || kind != LASSO_UNDECIDED) { /* the graph and the replay disagree */
         mark_rule(pass, MARKS_UNDECIDED, id);
     }
@@ -247,7 +280,7 @@ static void find_deadlocks_and_traps(struct pass *pass)
             !is_unsettled(pass, id)) {
             continue;
         }
-        if (id >= pass->pending.untimed) { /* the user may have ruled out those timers on purpose */
+        if (id >= states_to_judge(pass)) { /* the user may have ruled out those timers on purpose */
             mark_rule(pass, MARKS_STUCK_LATER, id);
         } else {
             const struct component last = components_at(&pass->components, last_component(pass, id));
@@ -350,7 +383,7 @@ static void read_finally(struct pass *pass)
 
 static void find_livelocks(struct pass *pass)
 {
-    for (uint32_t id = 0; id < pass->pending.untimed; id++) {
+    for (uint32_t id = 0; id < states_to_judge(pass); id++) {
         const struct component component = components_at(&pass->components, pass->component_of[id]);
         if (pass->outlooks[pass->component_of[id]].first != id ||
             !component_is_cyclic(&pass->pending.graph, component) || obligation_at(pass, id)->kind == RULE_AGREE ||
@@ -384,16 +417,29 @@ static void mark_rest_undecided(const struct pass *pass)
     }
 }
 
+static uint32_t untimed_max(const struct liveness *liveness, const struct liveness_order *order)
+{
+    const uint64_t roots = MAX(order->states, states_count(liveness->states));
+    const uint64_t most = !order->is_complete                ? roots
+                          : is_of_zookeeper(liveness->space) ? MAX(ZOOKEEPER_ROOM, roots)
+                                                             : MAX(UNTIMED_LEAST, roots * UNTIMED_PER_STATE);
+    return (uint32_t)MIN(most, liveness->room);
+}
+
+static uint32_t timed_max(const struct liveness *liveness, const struct liveness_order *order)
+{
+    const bool is_of_sites = !space_has_plugins(liveness->space) && !is_of_zookeeper(liveness->space);
+    return MAX(is_of_sites ? TIMED_LEAST_OF_SITES : TIMED_LEAST,
+               MIN(order->states, liveness->taken) / STATES_PER_TIMED);
+}
+
 bool liveness_check(struct liveness *liveness, const struct liveness_order *order, struct space_sight *sight)
 {
     struct pass pass = {liveness, order,
                         .pending = {liveness->space, liveness->states, .untimed = *liveness->untimed,
                                     .must_stop = order->must_stop, .self = order->self}};
     const struct sites_facts facts = sites_facts(space_sites(liveness->space));
-    const uint64_t roots = MAX(order->states, states_count(liveness->states));
-    const uint64_t untimed = order->is_complete ? MAX(UNTIMED_LEAST, roots * UNTIMED_PER_STATE) : roots;
-    pending_graph_build(&pass.pending, (uint32_t)MIN(untimed, room_of(liveness)),
-                        MAX(TIMED_LEAST, order->states / STATES_PER_TIMED));
+    pending_graph_build(&pass.pending, untimed_max(liveness, order), timed_max(liveness, order));
     *liveness->untimed = pass.pending.has_all_untimed ? pass.pending.untimed : 0;
     sight->exhausted = pass.pending.is_exhausted;
     pass.cycles = cycles_new(&pass.pending.graph);
@@ -406,7 +452,9 @@ bool liveness_check(struct liveness *liveness, const struct liveness_order *orde
     if (!sight->exhausted && !order->must_stop(order->self)) {
         find_deadlocks_and_traps(&pass);
         read_finally(&pass);
-        try_continuations(&pass, sight);
+        if (space_has_plugins(liveness->space)) { /* space_end() has those of a built-in protocol */
+            try_continuations(&pass, sight);
+        }
         find_livelocks(&pass);
         mark_rest_undecided(&pass);
     }

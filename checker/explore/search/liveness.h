@@ -8,6 +8,8 @@
  * Where the graph is cut, a few long continuations have to close the obligation.  If none does, a timed replay decides.
  * A replay also confirms each finding but a collision, and makes the final reads of `agree in the end`.
  *
+ * For a built-in protocol, space_end() has those continuations, because random walks need them too.
+ *
  * What is only noted, and the rules that could not be decided everywhere, go into the marks (monitor.h).
  */
 #ifndef CHECKER_EXPLORE_SEARCH_LIVENESS_H
@@ -37,8 +39,8 @@ typedef enum verdict(lasso_judge)(void *self, const struct lasso *lasso);
 
 struct liveness;
 
-/* NULL when memory is exhausted. */
-struct liveness *liveness_new(struct shared *shared, struct space *space);
+/* `is_fair`: livelocks are asked for.  NULL when memory is exhausted. */
+struct liveness *liveness_new(struct shared *shared, struct space *space, bool must_recover, bool is_fair);
 void liveness_free(struct liveness *liveness);
 
 /* Whether the graph still has room for the obligations of this state.  Those states must come in the order of a
@@ -55,7 +57,8 @@ struct liveness_order {
     uint32_t states;    /* of the search */
     uint64_t steps_max; /* of its plan; 0: no limit */
     bool is_fair;       /* a livelock is a violation */
-    bool is_complete;   /* the search; otherwise this only looks for a violation, and gives up sooner */
+    bool
+        is_complete; /* the search, or it has ended undecided; otherwise this only looks for a violation, and gives up sooner */
     lasso_judge *judge;
     bool (*must_stop)(void *self);
     void *self;

@@ -73,14 +73,15 @@ struct search_options {
         run_every_step; /* nothing is remembered of what nodes do: each step is run again, and must come out the same */
     bool recovery;      /* also that every state has a continuation that makes the ensemble available (progress.h) */
     /* Gets the numbers of the events of a path whose end is undecided, and returns the guarantees that its replay
-     * violates or leaves without a verdict.  NULL: such a path passes. */
-    uint64_t (*replay)(void *self, const uint32_t *events, uint32_t count);
+     * violates or leaves without a verdict.  `violated` gets the former.  NULL: such a path passes. */
+    uint64_t (*replay)(void *self, const uint32_t *events, uint32_t count, uint64_t *violated);
     /* Gets those of the path to a lasso's state, and returns the verdict of its rule in a replay.  It explains a
      * violation.  NULL: rules about progress are not checked. */
     enum verdict (*replay_lasso)(void *self, const uint32_t *events, uint32_t count, const struct lasso *lasso,
                                  char explanation[MONITOR_EXPLANATION_MAX]);
     void *replay_self;
     bool judges_endless_paths; /* `replay` also gets the path to each state in a trap (endless.h) */
+    bool fails_livelocks;      /* otherwise they are only marked */
     bool may_be_resumed;       /* from a checkpoint, if a limit ends it */
     bool blames_timeouts;      /* see struct monitor_config */
     bool unwatched;            /* without monitors: nothing is judged */
@@ -111,6 +112,7 @@ struct search_violation {
     bool explains_several; /* its event broke several guarantees, and the explanation is about one of them */
     bool is_at_start;      /* it came about on the way to the first state */
     bool is_of_replay;     /* no monitor has seen it, but the replay of an undecided end */
+    bool is_unknown;       /* that replay has no verdict either */
     bool is_lasso;         /* it goes on from its state, as options.replay_lasso has seen */
     char explanation[MONITOR_EXPLANATION_MAX];
 };

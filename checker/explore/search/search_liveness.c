@@ -19,8 +19,7 @@ static enum verdict judge(void *self, const struct lasso *lasso)
     const enum verdict verdict =
         search->options.replay_lasso(search->options.replay_self, events, count, lasso, judging->sight.explanation);
     free(events);
-    const bool is_of_rule = lasso->obligation.rule != OBLIGATION_OF_RECOVERY;
-    judging->sight.broken = UINT64_C(1) << (is_of_rule ? GUARANTEE_RULES : GUARANTEE_AVAILABLE_AFTER_HEAL);
+    judging->sight.broken = MARK(obligation_guarantee(search->space, lasso->obligation.rule));
     judging->where = (struct search_violation){
         .state = lasso->state, .event = UINT32_MAX, .depth = count + lasso->numbers->len, .is_lasso = true};
     return verdict;
@@ -39,7 +38,8 @@ static bool must_stop(void *self)
 static bool is_due(const struct search *search, enum search_end end)
 {
     const bool is_cut = end == SEARCH_DEPTH || end == SEARCH_STATES || end == SEARCH_STEPS || end == SEARCH_OVERFLOW;
-    return search->liveness != NULL && (end == SEARCH_COMPLETE || (is_cut && !search->options.may_be_resumed));
+    const bool is_open = is_cut || (end == SEARCH_VIOLATION && search->common->violation.is_unknown);
+    return search->liveness != NULL && (end == SEARCH_COMPLETE || (is_open && !search->options.may_be_resumed));
 }
 
 void search_check_liveness(struct search *search, enum search_end end)
@@ -50,8 +50,8 @@ void search_check_liveness(struct search *search, enum search_end end)
     struct judging judging = {search, .why_stopped = SEARCH_COMPLETE};
     const struct liveness_order order = {states_count(search->states),
                                          search->plan.steps,
-                                         search->plan.fair > 0,
-                                         end == SEARCH_COMPLETE,
+                                         search->options.fails_livelocks,
+                                         end == SEARCH_COMPLETE || end == SEARCH_VIOLATION,
                                          judge,
                                          must_stop,
                                          &judging};

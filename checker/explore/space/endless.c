@@ -18,12 +18,12 @@ static uint64_t fingerprint(const struct space *space, const uint32_t *vector)
 static const struct space_event *next_event(const struct space *space, const struct space_event *events, uint32_t count)
 {
     const struct space_event *step = NULL, *timer = NULL;
+    if (space_is_repair_due(space, events, count)) {
+        return NULL;
+    }
     for (const struct space_event *event = events; event < events + count; event++) {
         if (space_is_over(space, event, 1)) {
             continue;
-        }
-        if (event->event_class == CLASS_FAULT || event->event_class == CLASS_RESTART) {
-            return NULL;
         }
         const struct space_event **first = event->kind == MOVE_DEADLINE ? &timer : &step;
         *first = *first == NULL ? event : *first;

@@ -1,7 +1,9 @@
 #include "checker/explore/space/obligation.h"
 
+#include "checker/explore/space/built_in_waits.h"
 #include "checker/explore/space/space_internal.h"
 #include "protocol/base/ensure.h"
+#include "sim/syntax/expected.h"
 
 #define PENDING_OBLIGATION 1U
 #define PENDING_FIRST_SITE 2U
@@ -13,11 +15,40 @@ static bool watches_rules(const struct space *space)
     return (space->monitors_config.guarantees >> GUARANTEE_RULES & 1U) != 0;
 }
 
-bool obligations_can_open(const struct space *space)
+bool obligations_can_open(const struct space *space, bool must_recover)
 {
-    bool can = (space->plan.fair > 0 && space->has_askers) || monitor_has_rule_about_progress(&space->monitors_config);
-    return can && space->has_plugins && monitor_config_follows_progress(&space->monitors_config) &&
-           pending_width(space) <= SPACE_WIDTH_MAX;
+    const struct monitor_config *config = &space->monitors_config;
+    if (pending_width(space) > SPACE_WIDTH_MAX) {
+        return false;
+    }
+    if (!space->has_plugins) {
+        return must_recover || built_in_guarantees(space) != 0;
+    }
+    return ((must_recover && space->has_askers) || monitor_has_rule_about_progress(config)) &&
+           monitor_config_follows_progress(config);
+}
+
+enum guarantee_id obligation_guarantee(const struct space *space, uint32_t rule)
+{
+    return rule == OBLIGATION_OF_RECOVERY ? GUARANTEE_AVAILABLE_AFTER_HEAL
+           : space->has_plugins           ? GUARANTEE_RULES
+                                          : (enum guarantee_id)rule;
+}
+
+const char *obligation_name(const struct space *space, uint32_t rule)
+{
+    const enum guarantee_id id = obligation_guarantee(space, rule);
+    return id != GUARANTEE_RULES ? guarantee_info(id)->name
+           : space->has_plugins  ? space->monitors_config.rules.all[rule].text
+                                 : SCRIPT_ANSWERS;
+}
+
+uint64_t obligation_line_mark(const struct space *space, uint32_t rule)
+{
+    if (obligation_guarantee(space, rule) != GUARANTEE_RULES) {
+        return 0;
+    }
+    return space->has_plugins ? MARK(rule) : built_in_await_mark(space);
 }
 
 static uint64_t running_nodes(const struct space *space, const uint32_t *vector)
@@ -81,8 +112,33 @@ static void add_waiters(const struct space *space, const uint32_t *vector, struc
     }
 }
 
+/* A run demands a decision and the end of an `await` while faults last, and the others only after they have ended. */
+static void add_built_in(struct space *space, const uint32_t *vector, GArray *obligations)
+{
+    struct space_event events[SPACE_EVENTS_MAX];
+    for (uint64_t rest = built_in_guarantees(space); rest != 0; rest &= rest - 1) {
+        const enum guarantee_id id = (enum guarantee_id)__builtin_ctzll(rest);
+        const struct obligation obligation = {.rule = (uint8_t)id,
+                                              .kind = RULE_ANSWERED,
+                                              .keeps_faults = id == GUARANTEE_AC_NON_BLOCKING || id == GUARANTEE_RULES};
+        if (built_in_waits(space, vector, id, built_in_memory(space, vector, id)) &&
+            !(obligation.keeps_faults && has_faults_in_force(space, vector) &&
+              space_is_repair_due(space, events, space_events(space, vector, events)))) {
+            g_array_append_vals(obligations, &obligation, 1);
+        }
+    }
+    if (space->must_recover) {
+        g_array_append_vals(obligations, &(struct obligation){.rule = OBLIGATION_OF_RECOVERY, .kind = RULE_ANSWERED},
+                            1);
+    }
+}
+
 void obligations_list(struct space *space, const uint32_t *vector, GArray *obligations)
 {
+    if (!space->has_plugins) {
+        add_built_in(space, vector, obligations);
+        return;
+    }
     if (space_waits_for_draws(space, vector)) { /* its successors have them */
         return;
     }
@@ -108,7 +164,7 @@ void obligations_list(struct space *space, const uint32_t *vector, GArray *oblig
         }
         demands_answers |= kind == RULE_ANSWERED;
     }
-    if (space->plan.fair > 0 && !demands_answers) {
+    if (space->must_recover && !demands_answers) {
         add_users(space, vector, (struct obligation){0, OBLIGATION_OF_RECOVERY, .kind = RULE_ANSWERED}, obligations);
     }
 }
@@ -119,7 +175,21 @@ struct watch {
     struct space *space;
     const struct obligation *obligation;
     bool has_closed;
+    uint32_t memory;          /* of a built-in protocol's wait */
+    struct space_sight sight; /* the limits that its monitor has met */
 };
+
+static bool has_memory(const struct space *space, const struct obligation *obligation)
+{
+    return !space->has_plugins && obligation->rule != OBLIGATION_OF_RECOVERY;
+}
+
+static void remember(void *self, uint32_t happenings)
+{
+    struct watch *watch = self;
+    watch->memory = built_in_hear(watch->space, (enum guarantee_id)watch->obligation->rule, watch->memory, happenings,
+                                  &watch->sight);
+}
 
 static void hear(void *self, uint32_t happenings)
 {
@@ -135,9 +205,15 @@ static void hear(void *self, uint32_t happenings)
 
 static void watch_begin(struct watch *watch, struct space *space, const struct obligation *obligation)
 {
-    *watch = (struct watch){space, obligation, false};
+    watch->space = space;
+    watch->obligation = obligation;
+    watch->has_closed = false;
+    watch->memory = (uint32_t)obligation->key;
+    space_sight_clear(&watch->sight);
     space->monitors_ignored = true;
-    space->happening_listener = obligation->kind == RULE_LEADS_TO ? hear : NULL;
+    space->happening_listener = obligation->kind == RULE_LEADS_TO ? hear
+                                : has_memory(space, obligation)   ? remember
+                                                                  : NULL;
     space->happening_listener_self = watch;
 }
 
@@ -152,6 +228,12 @@ static bool is_closed(void *self, const uint32_t *vector)
 {
     const struct watch *watch = self;
     const enum rule_kind kind = (enum rule_kind)watch->obligation->kind;
+    if (has_memory(watch->space, watch->obligation)) {
+        return !built_in_waits(watch->space, vector, (enum guarantee_id)watch->obligation->rule, watch->memory);
+    }
+    if (!watch->space->has_plugins) {
+        return space_is_at_rest(watch->space, vector);
+    }
     return kind == RULE_LEADS_TO
                ? watch->has_closed
                : kind != RULE_AGREE && !user_waits(watch->space, vector, watch->obligation->node, kind);
@@ -159,8 +241,9 @@ static bool is_closed(void *self, const uint32_t *vector)
 
 /* ---- pending states ---- */
 
-bool obligations_prepare(struct space *space)
+bool obligations_prepare(struct space *space, bool must_recover)
 {
+    space->must_recover = must_recover;
     space->obligations = intern_new(space->shared);
     return space->obligations != NULL;
 }
@@ -184,10 +267,17 @@ static void load_world(const struct space *space, const uint32_t *pending, uint3
 }
 
 /* Ends the watch.  Returns whether the obligation is still open. */
-static bool store_world(struct watch *watch, const uint32_t *vector, uint32_t *pending, const struct space_sight *sight)
+static bool store_world(struct watch *watch, const uint32_t *vector, uint32_t *pending, struct space_sight *sight)
 {
     const struct space *space = watch->space;
     watch_end(watch);
+    if (has_memory(space, watch->obligation)) {
+        struct obligation now = *watch->obligation;
+        now.key = watch->memory;
+        sight->overflow |= watch->sight.overflow;
+        sight->exhausted |= watch->sight.exhausted || intern_add(space->obligations, &now, sizeof now,
+                                                                 &pending[PENDING_OBLIGATION]) == INTERN_FULL;
+    }
     pending[0] = vector[0];
     memcpy(&pending[PENDING_FIRST_SITE], &vector[space->first_site],
            (space->width - space->first_site) * sizeof *vector);
@@ -202,6 +292,9 @@ bool pending_begin(struct progress *progress, const uint32_t *vector, const stru
     struct watch watch;
     memcpy(world, vector, space->width * sizeof *world);
     watch_begin(&watch, space, obligation);
+    if (has_memory(space, obligation)) {
+        watch.memory = built_in_memory(space, vector, (enum guarantee_id)obligation->rule);
+    }
     if (!obligation->keeps_faults && has_faults_in_force(space, world)) {
         space_ignore(space, true); /* the seed draws for a node that starts */
         progress_heal(progress, world, sight);
@@ -218,10 +311,15 @@ bool pending_begin(struct progress *progress, const uint32_t *vector, const stru
 }
 
 /* A node that is down stays down, and the users have stopped before the final reads. */
+static bool is_unforced(const struct obligation *obligation, const struct space_event *event)
+{
+    return event->kind != MOVE_BOOT && (event->kind != MOVE_WAKE_UP || obligation->kind != RULE_AGREE);
+}
+
 static bool happens_by_itself(void *self, const struct space_event *event)
 {
     const struct watch *watch = self;
-    return event->kind != MOVE_BOOT && (event->kind != MOVE_WAKE_UP || watch->obligation->kind != RULE_AGREE);
+    return is_unforced(watch->obligation, event);
 }
 
 uint32_t pending_events(struct space *space, const uint32_t *pending, struct space_event *events)
@@ -231,9 +329,12 @@ uint32_t pending_events(struct space *space, const uint32_t *pending, struct spa
     if (space_waits_for_draws(space, vector)) {
         return space_events(space, vector, events);
     }
-    struct watch watch = {space, pending_obligation(space, pending), false};
-    for (uint32_t i = 0, count = space_unforced_events(space, vector, events); i < count; i++) {
-        if (happens_by_itself(&watch, &events[i])) {
+    uint32_t count = space_unforced_events(space, vector, events);
+    if (!space->has_plugins && space->monitors_config.servers != 0) {
+        count = space_imply_heartbeats(space, vector, events, count, EXPLORE_TIMING_RELIABLE);
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        if (is_unforced(pending_obligation(space, pending), &events[i])) {
             events[kept] = events[i];
             events[kept++].budget = BUDGET_NONE;
         }

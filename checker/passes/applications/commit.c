@@ -8,6 +8,8 @@
 #include "checker/history/calm.h"
 #include "checker/history/explain.h"
 #include "protocol/commit/commit.h"
+#include "sim/record/queries.h"
+#include "sim/record/schedule_part.h"
 #include "sim/world/fault.h"
 
 #define NEVER_SEQ UINT64_MAX
@@ -355,6 +357,17 @@ static void explain_blocked(struct finding *finding, const struct history *histo
     g_free(words);
 }
 
+/* A replay repeats its loop until the end, so a site that has said nothing since the first turn will never decide. */
+static bool is_in_doubt_for_ever(const struct history *history, const struct site *site)
+{
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_SCHEDULE_PART), ANY_NODE, after_seq(site->last_seq)) {
+        if (row->observation.schedule_part.part == SCHEDULE_LOOP_REPEATS) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void check_blocking(struct commit_check *check, const struct transaction *transaction)
 {
     struct history *history = check->history;
@@ -366,7 +379,7 @@ static void check_blocking(struct commit_check *check, const struct transaction 
         if (!site->in_doubt || is_down(history, site)) {
             continue;
         }
-        if (site->blocked == NO_INDEX) {
+        if (site->blocked == NO_INDEX && !is_in_doubt_for_ever(history, site)) {
             report->unknown = "the run ended before a running site could decide";
             continue;
         }
@@ -375,7 +388,9 @@ static void check_blocking(struct commit_check *check, const struct transaction 
                             transaction->id);
             writes = true;
         }
-        if (writes) {
+        if (writes && site->blocked == NO_INDEX) {
+            finding_node(report->finding, site->node, "stays in doubt while the loop repeats");
+        } else if (writes) {
             explain_blocked(report->finding, history, transaction, site);
         }
     }

@@ -685,8 +685,8 @@ static void print_story(GString *out, const struct found *found, const struct ex
     if (need != NULL) {
         g_string_append_printf(remark, "\n%s", need);
     }
-    if (found->explorer->monitors.plugins != 0 && first->event == UINT32_MAX && !first->is_at_start &&
-        (guarantees_have(first->broken, GUARANTEE_RULES) || first->is_lasso)) {
+    if (first->is_lasso || (found->explorer->monitors.plugins != 0 && first->event == UINT32_MAX &&
+                            !first->is_at_start && guarantees_have(first->broken, GUARANTEE_RULES))) {
         g_string_append_printf(remark, "\nIt ends in a %s.", first->explanation);
     }
     g_autofree char *next = found->schedule != NULL ? repeat_of_replay(found->schedule, NULL)

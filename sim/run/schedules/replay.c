@@ -83,12 +83,12 @@ static void note_part(const struct schedule *schedule, struct world *world, enum
 {
     const guint moves = schedule->loop_ns > 0 ? schedule->lines->len - schedule->loop_from : 0;
     const struct observation said = {OBSERVE_SCHEDULE_PART, .schedule_part = {.part = part, .moves = moves}};
-    if (schedule->scenario->plugins.program != NULL) {
+    if (schedule->scenario->plugins.program != NULL || moves > 0) {
         record_observe(world->record, 0, (int64_t)world->now, &said);
     }
 }
 
-/* Keeps the plug-ins' timers that are still armed and that this line does not fire.  Those of ZooKeeper beside a recipe
+/* Keeps the timers of plug-ins and sites that are still armed and that this line does not fire.  Those of ZooKeeper
  * only ping, or wait for a silence that the pings would end. */
 static void keep_starved(const struct schedule *schedule, const struct world *world, uint32_t line, GArray *timers)
 {
@@ -96,7 +96,8 @@ static void keep_starved(const struct schedule *schedule, const struct world *wo
     bool is_move = schedule_move(schedule, line, world, &next, NULL);
     for (guint i = timers->len; i-- > 0;) {
         const struct move *timer = &g_array_index(timers, struct move, i);
-        if (timer->kind != MOVE_DEADLINE || timer->timer != TIMER_PLUGIN || !move_is_possible(world, timer) ||
+        const bool counts = timer->timer == TIMER_PLUGIN || timer->timer == TIMER_COMMIT_TIMEOUT;
+        if (timer->kind != MOVE_DEADLINE || !counts || !move_is_possible(world, timer) ||
             (is_move && move_equal(timer, &next))) {
             g_array_remove_index(timers, i);
         }

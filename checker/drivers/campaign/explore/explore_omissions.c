@@ -98,8 +98,12 @@ static void warn_of_liveness(const struct explorer *explorer, struct record *rec
 {
     const uint64_t *marks = explorer->marks;
     for (uint32_t i = 0; i <= OBLIGATION_OF_RECOVERY; i++) {
-        const char *rule = i == OBLIGATION_OF_RECOVERY ? guarantee_info(GUARANTEE_AVAILABLE_AFTER_HEAL)->name
-                                                       : explorer->monitors.rules.all[i].text;
+        const uint64_t any =
+            marks[MARKS_LIVELOCKED] | marks[MARKS_COLLIDING] | marks[MARKS_STUCK_LATER] | marks[MARKS_UNDECIDED];
+        if ((any & MARK(i)) == 0) {
+            continue;
+        }
+        const char *rule = obligation_name(explorer->space, i);
         if ((marks[MARKS_LIVELOCKED] & MARK(i)) != 0) {
             record_warn(record, WARNING_REPORT,
                         "a livelock can break '%s', although it has a way out; --fair 1000 shows its loop", rule);
@@ -353,6 +357,7 @@ void omissions_warn(const struct explorer *explorer, const struct rounds *rounds
     warn_of_budgets(explorer, record);
     if (explorer->scenario->plugins.program == NULL) {
         warn_of_reconfigs(explorer, record);
+        warn_of_liveness(explorer, record);
         warn_of_faults(explorer->scenario, record);
         warn_of_size(explorer, rounds, record);
         return;
