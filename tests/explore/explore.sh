@@ -144,8 +144,8 @@ for order in depth walk pct guided; do
 done
 ends 1 sound 'not complete: the search reached its depth limit; it tried every order of up to 5 choices, and none longer' --depth 5
 ends 1 sound 'not complete: the search reached its limit of states' --states 300
-ends 1 sound 'not complete: the search reached its memory limit' --memory 7500KiB
-ends 1 sound 'not complete: the search reached its memory limit' --memory 7500KiB -j 2
+ends 1 sound 'not complete: the search reached its memory limit' --memory 8700KiB
+ends 1 sound 'not complete: the search reached its memory limit' --memory 8700KiB -j 2
 ends 3 sound 'the memory limit is too low to begin' --memory 1MiB
 
 scenario begun << 'END'
@@ -225,6 +225,7 @@ printf '%s\n' 'servers 2' 'clients 1' 'script client 1 at 1: exists /a watch, cr
 for option in --recovery --fair=400; do
     "$zksim" explore "$scratch/ahead.scn" --defaults off "$option" > "$scratch/ahead" 2>&1
     check "a client that is ahead of its only server recovers, $option" grep -q '^  available-after-heal  *holds' "$scratch/ahead"
+    check "its attempts until then are no livelock, $option" bash -c "! grep -q livelock '$scratch/ahead'"
 done
 
 with_status 1 "$zksim" explore explore/zab --flaw zk-2355 -o "$scratch/two.schedule" > "$scratch/two" 2>&1

@@ -31,11 +31,11 @@ def test_a_site_that_stays_in_doubt_never_passes():
 def test_fair_shows_the_loop():
     write("elected")
     schedules = set()
-    for options in ([], ["-j2"]):
+    for options in ([], ["-j2"], ["--checkpoint=sites.checkpoint"]):
         has(call(1, "explore", "sites.scn", "--fair=1000", "-o", "sites.schedule", *options),
             "ac-non-blocking is violated", "the loop repeats until the end", "livelock: a running site is in doubt")
-        schedules.add((FOLDER / "sites.schedule").read_text(encoding="utf-8").partition("\nloop ")[2])
-    check(len(schedules) == 1 and "" not in schedules, schedules)
+        schedules.add((FOLDER / "sites.schedule").read_text(encoding="utf-8"))
+    check(len(schedules) == 1, schedules)
     has(call(1, "replay", "sites.schedule"), "A stays in doubt while the loop repeats")
 
 

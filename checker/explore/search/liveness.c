@@ -10,10 +10,10 @@
 #define TIMED_LEAST_OF_SITES 50000U /* the steps of an atomic commit are cheap */
 #define STATES_PER_TIMED 2U
 #define BYTES_PER_VERTEX 512U /* of --memory; its edges and marks lie outside the shared region */
-/* A number of ZooKeeper's grows with nearly each retry, so its states rarely form a cycle, and the ends of its paths are
- * judged without the graph.  Unless --fair asks for livelocks, its graph is small, and the search keeps its speed. */
-#define ZOOKEEPER_ROOTS 5000U
-#define ZOOKEEPER_ROOM 20000U
+/* The ends of a built-in protocol's paths are judged without the graph, which adds mainly the livelocks.  Unless --fair
+ * asks for those, only the first states become roots, and the search keeps its speed. */
+#define BUILT_IN_ROOTS 5000U
+#define BUILT_IN_ROOM 20000U
 #define CONTINUATION_STEPS_LEAST 100000U
 #define REPLAYS_MAX 32U         /* that find nothing; each takes as long as a run */
 #define FINAL_STATES_MAX 1024U  /* in its place, if they can show that `agree in the end` holds */
@@ -38,7 +38,7 @@ static bool is_of_zookeeper(const struct space *space)
 struct liveness *liveness_new(struct shared *shared, struct space *space, bool must_recover, bool is_fair)
 {
     const uint32_t room = (uint32_t)MIN(shared->limit / BYTES_PER_VERTEX, UINT32_MAX / 2);
-    const bool is_small = !is_fair && is_of_zookeeper(space);
+    const bool is_small = !is_fair && !space_has_plugins(space);
     struct states *states =
         obligations_prepare(space, must_recover) ? states_new(shared, pending_width(space), true) : NULL;
     struct progress *progress = states == NULL ? NULL : progress_new(shared, space, 0);
@@ -55,8 +55,8 @@ struct liveness *liveness_new(struct shared *shared, struct space *space, bool m
                                   states,
                                   untimed,
                                   g_array_new(FALSE, FALSE, sizeof(struct obligation)),
-                                  is_small ? MIN(room, ZOOKEEPER_ROOTS) : room,
-                                  is_small ? MIN(room, ZOOKEEPER_ROOM) : room};
+                                  is_small ? MIN(room, BUILT_IN_ROOTS) : room,
+                                  is_small ? MIN(room, BUILT_IN_ROOM) : room};
     return liveness;
 }
 
@@ -172,10 +172,13 @@ static void mark_rule(const struct pass *pass, enum mark_kind kind, uint32_t id)
 {
     const uint32_t rule = obligation_at(pass, id)->rule;
     const struct space *space = pass->liveness->space;
+    /* What the graph of a built-in protocol leaves open, its ends decide, apart from livelocks.  That of ZooKeeper is
+     * always cut, because its numbers grow. */
+    const bool is_lacking = kind == MARKS_UNDECIDED && pass->order->is_fair && !is_of_zookeeper(space);
     if (kind == MARKS_BROKEN) {
         space_mark(space, kind, obligation_line_mark(space, rule));
-    } else if (space_has_plugins(space) || kind == MARKS_LIVELOCKED || kind == MARKS_COLLIDING) {
-        space_mark(space, kind, MARK(rule)); /* what the graph of a built-in protocol leaves open, its ends decide */
+    } else if (space_has_plugins(space) || kind == MARKS_LIVELOCKED || kind == MARKS_COLLIDING || is_lacking) {
+        space_mark(space, kind, MARK(rule));
     }
 }
 
@@ -421,7 +424,7 @@ static uint32_t untimed_max(const struct liveness *liveness, const struct livene
 {
     const uint64_t roots = MAX(order->states, states_count(liveness->states));
     const uint64_t most = !order->is_complete                ? roots
-                          : is_of_zookeeper(liveness->space) ? MAX(ZOOKEEPER_ROOM, roots)
+                          : is_of_zookeeper(liveness->space) ? MAX(BUILT_IN_ROOM, roots)
                                                              : MAX(UNTIMED_LEAST, roots * UNTIMED_PER_STATE);
     return (uint32_t)MIN(most, liveness->room);
 }

@@ -57,8 +57,8 @@ struct liveness_order {
     uint32_t states;    /* of the search */
     uint64_t steps_max; /* of its plan; 0: no limit */
     bool is_fair;       /* a livelock is a violation */
-    bool
-        is_complete; /* the search, or it has ended undecided; otherwise this only looks for a violation, and gives up sooner */
+    /* The search is, or has ended undecided.  Otherwise this only looks for a violation, and gives up sooner. */
+    bool is_complete;
     lasso_judge *judge;
     bool (*must_stop)(void *self);
     void *self;

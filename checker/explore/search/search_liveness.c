@@ -38,8 +38,9 @@ static bool must_stop(void *self)
 static bool is_due(const struct search *search, enum search_end end)
 {
     const bool is_cut = end == SEARCH_DEPTH || end == SEARCH_STATES || end == SEARCH_STEPS || end == SEARCH_OVERFLOW;
-    const bool is_open = is_cut || (end == SEARCH_VIOLATION && search->common->violation.is_unknown);
-    return search->liveness != NULL && (end == SEARCH_COMPLETE || (is_open && !search->options.may_be_resumed));
+    const bool is_unknown = end == SEARCH_VIOLATION && search->common->violation.is_unknown;
+    return search->liveness != NULL &&
+           (end == SEARCH_COMPLETE || is_unknown || (is_cut && !search->options.may_be_resumed));
 }
 
 void search_check_liveness(struct search *search, enum search_end end)

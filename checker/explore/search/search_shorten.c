@@ -99,6 +99,7 @@ static void take_over(struct shortening *self)
     self->best.count = self->done.count;
     violation->broken = self->sight.broken & -self->broken; /* the one that shall break stays the first */
     violation->is_of_replay = self->sight.is_undecided;
+    violation->is_unknown = self->sight.is_unknown;
     violation->explains_several = __builtin_popcountll(self->sight.broken) > 1;
     memcpy(violation->explanation, self->sight.explanation, sizeof violation->explanation);
 }
@@ -137,6 +138,7 @@ static void load_steps(struct shortening *self, const uint32_t *events, uint32_t
         if ((sight.broken & self->broken) != 0) { /* a search that keeps going may have come to it again */
             self->search->common->violation.event = events[i];
             self->at_end = self->search->common->violation.is_of_replay = false;
+            self->search->common->violation.is_unknown = false;
             count = i + 1;
         }
     }

@@ -331,7 +331,7 @@ uint32_t pending_events(struct space *space, const uint32_t *pending, struct spa
     }
     uint32_t count = space_unforced_events(space, vector, events);
     if (!space->has_plugins && space->monitors_config.servers != 0) {
-        count = space_imply_heartbeats(space, vector, events, count, EXPLORE_TIMING_RELIABLE);
+        count = space_keep_timers_with_cause(space, vector, events, count);
     }
     for (uint32_t i = 0; i < count; i++) {
         if (is_unforced(pending_obligation(space, pending), &events[i])) {

@@ -214,3 +214,27 @@ uint32_t space_imply_heartbeats(const struct space *space, const uint32_t *vecto
     }
     return kept;
 }
+
+/* A client that could reconnect need not do so in a cycle, because its servers may turn it away. */
+static bool ends_absent_session(const struct view *view, const struct space_event *event)
+{
+    const struct site *client = event->timer == TIMER_SESSION
+                                    ? space_session_owner(view->space, view->vector, (session_id_t)event->subject)
+                                : event->timer == TIMER_CLIENT_EXPIRE ? site_of(view, event->node)
+                                                                      : NULL;
+    return client != NULL && client->session != 0 && client->session_state != SESSION_CONNECTED;
+}
+
+uint32_t space_keep_timers_with_cause(const struct space *space, const uint32_t *vector, struct space_event *events,
+                                      uint32_t count)
+{
+    const struct view view = {space, vector, 0};
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        const bool is_timer = events[i].event_class == CLASS_TIMEOUT || events[i].event_class == CLASS_PING;
+        if (!is_timer || has_cause(&view, &events[i]) || ends_absent_session(&view, &events[i])) {
+            events[kept++] = events[i];
+        }
+    }
+    return kept;
+}

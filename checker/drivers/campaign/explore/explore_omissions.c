@@ -97,9 +97,9 @@ static void warn_of_deadlock(const struct explorer *explorer, struct record *rec
 static void warn_of_liveness(const struct explorer *explorer, struct record *record)
 {
     const uint64_t *marks = explorer->marks;
+    const uint64_t any =
+        marks[MARKS_LIVELOCKED] | marks[MARKS_COLLIDING] | marks[MARKS_STUCK_LATER] | marks[MARKS_UNDECIDED];
     for (uint32_t i = 0; i <= OBLIGATION_OF_RECOVERY; i++) {
-        const uint64_t any =
-            marks[MARKS_LIVELOCKED] | marks[MARKS_COLLIDING] | marks[MARKS_STUCK_LATER] | marks[MARKS_UNDECIDED];
         if ((any & MARK(i)) == 0) {
             continue;
         }
@@ -352,6 +352,9 @@ void omissions_warn(const struct explorer *explorer, const struct rounds *rounds
                     "an exploration reorders datagrams in spite of 'reorder=0%%', and this path may depend on that");
     }
     if (explorer->end == SEARCH_VIOLATION) {
+        if (search_violation(explorer->search)->is_unknown) { /* a livelock may be why that path is undecided */
+            warn_of_liveness(explorer, record);
+        }
         return;
     }
     warn_of_budgets(explorer, record);
