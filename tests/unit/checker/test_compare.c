@@ -52,7 +52,31 @@ static void check_sides(void)
     }
 }
 
+static void check_without_histories(void)
+{
+    g_autoptr(scratch_path) scenario = scratch_file(".scn", "run for 1s\n", NULL);
+    g_autoptr(scratch_path) base = side_that(GOOD);
+    g_autoptr(scratch_path) other =
+        side_that("echo '{\"seed\": 1, \"digest\": \"cd\", \"events\": 3, \"as_expected\": true}'");
+    for (int differs = 0; differs < 2; differs++) {
+        const struct compare_order order = {.base = {.program = base},
+                                            .changed = {.program = differs ? other : base},
+                                            .scenarios = (char *[]){scenario, NULL},
+                                            .first_seed = 1,
+                                            .seed_count = 1,
+                                            .jobs = 1,
+                                            .may_lack_seeds = true,
+                                            .reads_no_histories = true};
+        struct comparison *comparison = compare_run(&order, NULL);
+        CU_ASSERT_PTR_NOT_NULL_FATAL(comparison);
+        CHECK_INT(comparison->behaviour, differs ? BEHAVIOUR_UNKNOWN : BEHAVIOUR_SAME);
+        CHECK_INT(outcome_status(&comparison->outcome), STATUS_AS_EXPECTED);
+        comparison_free(comparison);
+    }
+}
+
 static const struct test_case cases[] = {
+    {"digests alone never show another behaviour", check_without_histories},
     {"the behaviour and the status follow from what the sides print", check_sides},
     {NULL, NULL},
 };

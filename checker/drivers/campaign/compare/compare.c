@@ -87,19 +87,14 @@ static gint compare_sizes(gconstpointer a, gconstpointer b)
 /* If no history is read, the sides' digests of their behaviour decide. */
 static bool digests_decide(const struct comparison *comparison)
 {
-    return (was_stopped(comparison) || comparison->order->reads_no_histories) && comparison->sides[BASE].has_measures &&
-           comparison->sides[CHANGED].has_measures;
+    return was_stopped(comparison) && comparison->sides[BASE].has_measures && comparison->sides[CHANGED].has_measures;
 }
 
 /* Looks at the smallest runs first.  A pair of histories without a first difference clears its seed. */
 static bool look_for_first_difference(struct comparison *comparison, struct census *census, GError **error)
 {
     g_array_sort(census->suspects, compare_sizes);
-    guint most = comparison->is_of_itself ? 3 : HISTORIES_MAX;
-    if (census->suspects->len > 0 && comparison->order->reads_no_histories && digests_decide(comparison)) {
-        remark_note(comparison, "no time was left to find the first difference; 'zksim compare' shows it");
-        return true;
-    }
+    guint most = comparison->order->reads_no_histories ? 0 : comparison->is_of_itself ? 3 : HISTORIES_MAX;
     for (guint i = 0; i < most && census->suspects->len > 0 && !was_stopped(comparison); i++) {
         const struct suspect suspect = g_array_index(census->suspects, struct suspect, 0);
         struct compared_scenario *scenario = &comparison->scenarios[suspect.scenario];
@@ -129,6 +124,12 @@ static void decide_behaviour(struct comparison *comparison, const struct census 
         comparison->behaviour = BEHAVIOUR_DIFFERENT;
     } else if (was_stopped(comparison) || census->errors > 0) {
         comparison->behaviour = BEHAVIOUR_UNKNOWN;
+    } else if (census->suspects->len > 0 && comparison->order->reads_no_histories) {
+        comparison->behaviour = BEHAVIOUR_UNKNOWN;
+        remark_gap(comparison, GAP_BUDGET, comparison->order->may_lack_seeds ? STATUS_AS_EXPECTED : STATUS_BROKEN,
+                   "Allow more time, or run 'zksim compare'.",
+                   "the digests of %s differ, but no time was left to see whether the behaviour does",
+                   COUNTED(census->suspects->len, "run"));
     } else if (census->suspects->len > 0) {
         comparison->behaviour = BEHAVIOUR_UNKNOWN;
         remark_gap(comparison, GAP_BUDGET, STATUS_BROKEN,

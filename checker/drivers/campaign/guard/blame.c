@@ -138,10 +138,9 @@ static void add_cause(const struct guard *guard, const struct suspect *suspect, 
     if (edits->are_cause || edits->all == 0) {
         add_edits(edits, guard->failure != NULL && suspect != NULL, out);
         const struct guard_isolation *found = guard->failure == NULL ? NULL : &guard->failure->isolation;
-        if (edits->places->len > 1 && found != NULL && (found->depends_on_timing || found->lacks_seeds)) {
-            g_string_append_printf(out, "  %s, so one of these may be harmless and only fit its timing.\n",
-                                   found->lacks_seeds ? "Little time was left to try this failure with other seeds"
-                                                      : "Few seeds show this failure");
+        if (edits->places->len > 1 && found != NULL && found->depends_on_timing) {
+            g_string_append(
+                out, "  Few seeds show this failure, so one of these may be harmless and only fit its timing.\n");
         }
     } else {
         add_candidates(guard, edits, out);
@@ -189,8 +188,7 @@ GPtrArray *guard_blamed_hunks(const struct guard *guard)
 {
     GPtrArray *blamed = g_ptr_array_new();
     const struct guard_isolation *found = guard->failure == NULL ? NULL : &guard->failure->isolation;
-    if (found != NULL && found->left != NULL && found->obstacle == NULL && !found->lacks_seeds &&
-        is_to_blame(guard, NULL)) {
+    if (found != NULL && found->left != NULL && found->obstacle == NULL && is_to_blame(guard, NULL)) {
         struct edits edits = edits_of(guard, NULL);
         for (guint i = 0; i < edits.hunks->len - edits.renames; i++) {
             g_ptr_array_add(blamed, edits.hunks->pdata[i]);

@@ -340,7 +340,9 @@ void guard_conclude(struct guard *guard)
     add_provisional(guard, &guard->unusual, &guard->unusual_to_merge);
     bool change_leads = (guard->failure == NULL && guard->outcome.failed > 0) || clients_differ;
     results |= (unsigned)(guard->failure != NULL) << GUARD_BROKE | (unsigned)is_incomplete << GUARD_INCOMPLETE;
-    results |= (unsigned)is_unexercised << GUARD_NOT_EXERCISED | (unsigned)(comparison == NULL) << GUARD_NOT_COMPARED;
+    bool is_compared =
+        comparison != NULL && !(comparison->behaviour == BEHAVIOUR_UNKNOWN && guard->order.reads_no_histories);
+    results |= (unsigned)is_unexercised << GUARD_NOT_EXERCISED | (unsigned)!is_compared << GUARD_NOT_COMPARED;
     results |= (unsigned)(has_changed || change_leads) << GUARD_CHANGED;
     guard->result = guard_leading_result(results, change_leads);
     guard->results = results | 1U << guard->result;

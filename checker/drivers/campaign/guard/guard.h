@@ -134,7 +134,6 @@ struct guard_isolation {
     GPtrArray *left;        /* The failure needs no others.  Renames come last. */
     const char *obstacle;   /* says why it may need fewer, or is NULL */
     bool depends_on_timing; /* Most other seeds of the smallest form pass. */
-    bool lacks_seeds;       /* Some smaller set has passed the failing seed, but got fewer others than it should. */
 };
 
 struct guard_failure {

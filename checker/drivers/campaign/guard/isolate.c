@@ -32,6 +32,7 @@ struct trials {
     int64_t stop_us;        /* of the budget that is left */
     uint64_t seeds;         /* in so many, the whole change has shown the failure several times; or 0 */
     bool depends_on_timing; /* Most other seeds of the smallest form pass. */
+    bool lacks_seeds;       /* Some smaller set has passed the failing seed, but got fewer others than it should. */
     guint sets_left;        /* of the second pass, about; 0 in the first */
     GHashTable *known;      /* has the result of each set in this pass */
 };
@@ -143,7 +144,7 @@ static bool shows_otherwise(struct trials *trials)
         const int64_t stop_us = left_us - (left_us - trials->stop_us) / MAX(trials->sets_left, LEAST_SHARES);
         struct tally tally = {0};
         count_hits(trials, &trials->version, trials->failure->file, (struct tally){trials->seeds, 1}, stop_us, &tally);
-        trials->failure->isolation.lacks_seeds |= tally.hits == 0 && tally.runs < trials->seeds;
+        trials->lacks_seeds |= tally.hits == 0 && tally.runs < trials->seeds;
         return tally.hits > 0 || shows_in_search(trials, stop_us);
     }
     g_autoptr(child_process) job =
@@ -286,9 +287,8 @@ static const char *find_smallest_set(struct trials *trials, GArray *units)
     trials->sets_left = units->len + 1;
     g_hash_table_foreach_remove(trials->known, is_worth_more_seeds, trials->failure);
     is_done = is_done && reduce(trials, units, 1);
-    struct guard_isolation *found = &trials->failure->isolation;
-    found->lacks_seeds = units->len > 1 && (found->lacks_seeds || !is_done || is_over(trials));
-    return NULL;
+    const bool lacks_seeds = units->len > 1 && (trials->lacks_seeds || !is_done || is_over(trials));
+    return lacks_seeds ? "too little time was left to try fewer edits with other seeds" : NULL;
 }
 
 static int compare_renames(gconstpointer one, gconstpointer other)
