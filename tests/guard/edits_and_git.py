@@ -30,6 +30,13 @@ class Node(zksim.Node):
         if message["word"] == 55:
             self.lead()
 """
+TICKS = """import sys
+
+sys.stdin.readline()
+print('{"zksim": 1, "roles": ["node"], "observations": ["starts"]}', flush=True)
+for _ in sys.stdin:
+    print('{"observe": "starts"}\\n{"done": true}', flush=True)
+"""
 
 
 def project_with(edit=":"):
@@ -76,6 +83,16 @@ def test_a_renamed_protocol():
         text = shell(project, GUARD, 1)
         has(text, "The base does not fail in this way", "With only 1 of the 2 edits applied", "echo.c:15")
         check("lacks its protocol" not in text, text)
+
+
+def test_a_renamed_folder_of_a_command():
+    project = Path(tempfile.mkdtemp(dir=SCRATCH.name))
+    (project / "old").mkdir()
+    (project / "old/node.py").write_text(TICKS, encoding="utf-8")
+    (project / "a.scn").write_text("protocol exec in old python3 node.py\nnodes 2 node\nrun for 1s\n", encoding="utf-8")
+    shell(project, f"git init -q && {COMMIT} && git mv old new && sed -i s/old/new/ a.scn")
+    text = shell(project, "zksim guard . --revision HEAD --only compare --cpu 1s")
+    check("same" in text and "lacks its protocol" not in text, text)
 
 
 def test_bounds_are_compared_by_their_values():

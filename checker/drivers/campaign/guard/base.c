@@ -183,20 +183,31 @@ static char *find_repository(const struct guard *guard)
     return top != NULL ? top : git(NULL, "rev-parse", "--show-toplevel", NULL);
 }
 
-/* Git knows a rename only if the index has the new file, and if half of its text is the same.  Otherwise the base's
- * version of the scenario names the former file, which must be gone now. */
-static char *former_protocol(const struct guard *guard, const struct guard_target *target)
+/* Returns the former place of a file or a folder that the copy lacks, if git knows of its rename, and otherwise NULL. */
+static char *former_path(const struct guard_base *base, const char *lacked)
 {
-    const struct guard_base *base = &guard->base;
     g_autofree char *lines = git(NULL, "-C", base->top, "-c", "core.quotePath=false", "diff-index", "--name-status",
                                  "--find-renames", "--diff-filter=R", "--end-of-options", base->commit, NULL);
     g_auto(GStrv) words = g_strsplit_set(lines != NULL ? lines : "", "\t\n", -1);
-    g_autofree char *lacked = path_in_copy(base, target->protocol);
     for (guint i = 0, count = g_strv_length(words); i + 2 < count; i += 3) {
         g_autofree char *renamed = g_build_filename(base->copy, words[i + 2], NULL);
-        if (g_strcmp0(renamed, lacked) == 0) {
-            return g_build_filename(base->copy, words[i + 1], NULL);
+        g_autofree char *former = g_build_filename(base->copy, words[i + 1], NULL);
+        const char *rest = g_str_has_prefix(renamed, lacked) ? renamed + strlen(lacked) : NULL;
+        if (rest != NULL && (*rest == '\0' || *rest == '/') && g_str_has_suffix(former, rest)) {
+            return g_strndup(former, strlen(former) - strlen(rest));
         }
+    }
+    return NULL;
+}
+
+/* Git knows a rename only if the index has the new file, and if half of its text is the same.  Otherwise the base's
+ * version of the scenario names the former file, which must be gone now. */
+static char *former_protocol(const struct guard *guard, const struct guard_target *target, const char *lacked)
+{
+    const struct guard_base *base = &guard->base;
+    char *known = former_path(base, lacked);
+    if (known != NULL) {
+        return known;
     }
     g_autofree char *path = path_in_copy(base, target->chosen_for != NULL ? target->chosen_for : target->path);
     g_autoptr(owned_scenario) scenario = path == NULL ? NULL : scenario_load(path, guard->seed, run_vocabulary(), NULL);
@@ -214,11 +225,15 @@ static void find_renames(struct guard *guard, const GPtrArray *targets)
 {
     for (guint i = 0; i < targets->len; i++) {
         const struct guard_target *target = targets->pdata[i];
-        bool is_file = target->protocol != NULL && !exec_is_command(target->protocol);
-        g_autofree char *copied = is_file ? path_in_copy(&guard->base, target->protocol) : NULL;
+        if (target->protocol == NULL) {
+            continue;
+        }
+        g_autofree char *folder = exec_is_command(target->protocol) ? folder_of(target->protocol) : NULL;
+        g_autofree char *copied = path_in_copy(&guard->base, folder != NULL ? folder : target->protocol);
         if (copied != NULL && !g_file_test(copied, G_FILE_TEST_EXISTS) &&
             g_hash_table_lookup(guard->base.renames, copied) == NULL) {
-            g_hash_table_insert(guard->base.renames, g_steal_pointer(&copied), former_protocol(guard, target));
+            char *former = folder != NULL ? former_path(&guard->base, copied) : former_protocol(guard, target, copied);
+            g_hash_table_insert(guard->base.renames, g_steal_pointer(&copied), former);
         }
     }
 }
@@ -358,7 +373,10 @@ static char *protocol_in_copy(const struct guard_base *base, const char *protoco
         g_autofree char *folder = NULL;
         const char *command = exec_name_split(protocol, &folder);
         g_autofree char *copied = path_in_copy(base, folder);
-        return copied != NULL && g_file_test(copied, G_FILE_TEST_IS_DIR) ? exec_name_join(copied, command) : NULL;
+        const char *place = copied == NULL || g_file_test(copied, G_FILE_TEST_IS_DIR) ? copied
+                            : base->renames != NULL ? g_hash_table_lookup(base->renames, copied)
+                                                    : NULL;
+        return place == NULL ? NULL : exec_name_join(place, command);
     }
     g_autofree char *copied = protocol == NULL ? NULL : path_in_copy(base, protocol);
     if (copied != NULL && g_file_test(copied, G_FILE_TEST_IS_REGULAR)) {
