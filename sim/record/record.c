@@ -47,6 +47,7 @@ struct record *record_new(void)
     record->variables = g_array_new(FALSE, FALSE, sizeof(struct variable_row));
     record->states = g_ptr_array_new_with_free_func(g_free);
     record->disks = g_array_new(FALSE, FALSE, sizeof(struct disk_row));
+    record->steps = g_array_new(FALSE, FALSE, sizeof(struct step_row));
     record->faults = g_array_new(FALSE, FALSE, sizeof(struct fault_row));
     record->verdicts = g_array_new(FALSE, FALSE, sizeof(struct verdict_row));
     record->rules = g_array_new(FALSE, FALSE, sizeof(struct verdict_row));
@@ -85,6 +86,7 @@ void record_free(struct record *record)
     g_array_free(record->variables, TRUE);
     g_ptr_array_free(record->states, TRUE);
     g_array_free(record->disks, TRUE);
+    g_array_free(record->steps, TRUE);
     g_array_free(record->faults, TRUE);
     g_array_free(record->verdicts, TRUE);
     g_array_free(record->rules, TRUE);
@@ -118,6 +120,7 @@ void record_reset(struct record *record)
     g_array_set_size(record->variables, 0);
     g_ptr_array_set_size(record->states, 0);
     g_array_set_size(record->disks, 0);
+    g_array_set_size(record->steps, 0);
     g_array_set_size(record->faults, 0);
     g_array_set_size(record->verdicts, 0);
     g_array_set_size(record->rules, 0);

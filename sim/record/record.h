@@ -24,7 +24,7 @@ struct pool_text {
 /* Histories store the numbers of this file: none ever changes. */
 enum record_level {
     RECORD_OPS = 0,      /* what checks need */
-    RECORD_MESSAGES = 1, /* and every message, disk operation and task, for diagrams */
+    RECORD_MESSAGES = 1, /* and every message, disk operation and step, for diagrams */
 };
 
 struct node_row {
@@ -153,6 +153,30 @@ struct message_row {
     struct pool_text octets;       /* the whole message */
     struct pool_text
         fields; /* of a plug-in's payload, as JSON (sim/record/fields/fields.h); null or empty: not known */
+    /* Only a record with steps has these two. */
+    uint32_t fault; /* the id of the one that has lost it or keeps it from arriving, or 0 */
+    bool is_lost;   /* it is no longer under way, and has not arrived */
+};
+
+enum step_input {
+    STEP_START = 0,
+    STEP_MESSAGE = 1,
+    STEP_CONNECTION = 2, /* one was accepted, opened or closed, or dialing has timed out */
+    STEP_TIMER = 3,
+    STEP_DISK = 4, /* an operation has finished */
+    STEP_TASK = 5,
+    STEP_REQUEST = 6,
+};
+
+/* One step of a node, at level messages (sim/record/steps.h).  An id is an index + 1, and 0 is none. */
+struct step_row {
+    int32_t node;
+    enum step_input input;
+    int64_t time_ns;
+    uint64_t after_seq, last_seq; /* it made the rows after the first, up to the second */
+    uint32_t cause;               /* the id of the step that brought its input about */
+    uint32_t message, fault;      /* the ids of its input, if that is one */
+    struct pool_text name;        /* of its timer or task, or what became of its connection; otherwise null */
 };
 
 static inline bool message_is_duplicate(const struct message_row *message)
@@ -344,6 +368,7 @@ struct record {
     GArray *variables;
     GPtrArray *states; /* never stored: each node's latest variables as JSON, while the run lasts */
     GArray *disks;
+    GArray *steps;
     GArray *faults;
     GArray *verdicts;
     GArray *rules; /* struct verdict_row: one for each `always` line, and one for the invariant */

@@ -81,3 +81,11 @@ const char *warning_kind_name(int32_t kind)
     };
     return name_at(names, ARRAY_LENGTH(names), kind);
 }
+
+const char *step_input_name(int32_t input)
+{
+    static const char *const names[] = {
+        [STEP_START] = "start", [STEP_MESSAGE] = "message", [STEP_CONNECTION] = "connection", [STEP_TIMER] = "timer",
+        [STEP_DISK] = "disk",   [STEP_TASK] = "task",       [STEP_REQUEST] = "request"};
+    return input >= 0 && (size_t)input < ARRAY_LENGTH(names) ? names[input] : NULL;
+}

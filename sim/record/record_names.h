@@ -14,5 +14,6 @@ const char *record_level_name(int32_t level);         /* "ops" */
 const char *record_verdict_name(int32_t verdict);     /* "holds" */
 const char *disk_operation_name(int32_t output_type); /* "fsync"; NULL also for outputs that do not concern the disk */
 const char *disk_result_name(int32_t result);         /* "full" */
+const char *step_input_name(int32_t input);           /* "timer" */
 
 #endif

@@ -90,5 +90,11 @@ static void skip_messages(const struct world *world, uint32_t node, uint32_t fir
     (void)world, (void)node, (void)first_row;
 }
 
-const struct plugin_hooks plugin_reader_without_fields = {{skip_variables, skip_messages}, before_end};
-const struct plugin_hooks plugin_reader = {{read_variables, read_messages}, before_end};
+static const char *name_timer(const struct world *world, uint32_t node, uint64_t timer)
+{
+    const struct plugin_config *config = world->nodes[node].config;
+    return config->program->timers.items[timer];
+}
+
+const struct plugin_hooks plugin_reader_without_fields = {{skip_variables, skip_messages, name_timer}, before_end};
+const struct plugin_hooks plugin_reader = {{read_variables, read_messages, name_timer}, before_end};

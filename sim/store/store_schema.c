@@ -36,6 +36,7 @@ const char *const store_schema_tables[] = {
     "CREATE TABLE event_types (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
     "CREATE TABLE packet_types (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
     "CREATE TABLE commit_message_types (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
+    "CREATE TABLE step_inputs (code INTEGER PRIMARY KEY, name TEXT NOT NULL)",
     /* what happened; the large tables do without NOT NULL, which would cost a fifth of the speed: the reader checks */
     "CREATE TABLE run ("
     " id INTEGER PRIMARY KEY CHECK (id = 1), scenario TEXT, scenario_text TEXT, version TEXT, flaws TEXT,"
@@ -80,7 +81,12 @@ const char *const store_schema_tables[] = {
     "CREATE TABLE messages ("
     " id INTEGER PRIMARY KEY, sender INTEGER REFERENCES nodes, receiver INTEGER REFERENCES nodes,"
     " channel INTEGER REFERENCES channels, connection INTEGER, sent_ns INTEGER,"
-    " delivered_ns INTEGER, seq INTEGER, delivered_seq INTEGER, octets BLOB, fields TEXT)",
+    " delivered_ns INTEGER, seq INTEGER, delivered_seq INTEGER, octets BLOB, fields TEXT,"
+    " is_lost INTEGER, fault INTEGER REFERENCES faults)",
+    "CREATE TABLE steps ("
+    " id INTEGER PRIMARY KEY, node INTEGER REFERENCES nodes, input INTEGER REFERENCES step_inputs, name TEXT,"
+    " time_ns INTEGER, after_seq INTEGER, last_seq INTEGER, cause INTEGER REFERENCES steps,"
+    " message INTEGER REFERENCES messages, fault INTEGER REFERENCES faults)",
     "CREATE TABLE variables ("
     " id INTEGER PRIMARY KEY, node INTEGER REFERENCES nodes, time_ns INTEGER, seq INTEGER, name TEXT, value TEXT)",
     "CREATE TABLE disk_operations ("
@@ -168,7 +174,8 @@ const char *const store_schema_tables[] = {
     "  ELSE CASE hex(substr(m.octets, 5, 4)) WHEN '00000000' THEN 'connect' WHEN 'FFFFFFFF' THEN 'notification'"
     "   WHEN 'FFFFFFFE' THEN 'ping' ELSE CASE WHEN a.is_server THEN 'reply' ELSE coalesce(r.name, 'request') END END "
     "END"
-    " AS message, m.connection, length(m.octets) AS length, hex(m.octets) AS octets, m.seq, m.fields"
+    " AS message, m.connection, length(m.octets) AS length, hex(m.octets) AS octets, m.seq, m.fields, m.id,"
+    " (SELECT k.name FROM faults f JOIN fault_kinds k ON k.code = f.kind WHERE f.id = m.fault) AS lost_by"
     " FROM messages m JOIN nodes a ON a.id = m.sender JOIN nodes b ON b.id = m.receiver"
     " JOIN channels c ON c.code = m.channel"
     " LEFT JOIN packet_types q ON c.name = 'quorum' AND hex(substr(m.octets, 1, 4)) = printf('%08X', q.code)"
@@ -181,6 +188,12 @@ const char *const store_schema_tables[] = {
     " d.octets, r.name AS result, d.seq FROM disk_operations d JOIN nodes n ON n.id = d.node"
     " JOIN disk_operation_names o ON o.code = d.operation JOIN file_kinds k ON k.code = d.file_kind"
     " JOIN disk_results r ON r.code = d.result",
+    "CREATE VIEW v_causes AS SELECT s.id AS step, s.time_ns / 1e6 AS time_ms, n.name AS node, i.name AS input,"
+    " coalesce(s.name, (SELECT v.message FROM v_messages v WHERE v.id = s.message)) AS name, s.cause,"
+    " c.name AS cause_node, k.name AS fault, s.after_seq + 1 AS first_seq, s.last_seq"
+    " FROM steps s JOIN nodes n ON n.id = s.node JOIN step_inputs i ON i.code = s.input"
+    " LEFT JOIN steps e ON e.id = s.cause LEFT JOIN nodes c ON c.id = e.node"
+    " LEFT JOIN faults f ON f.id = s.fault LEFT JOIN fault_kinds k ON k.code = f.kind",
     "CREATE VIEW v_verdicts AS SELECT v.guarantee, n.name AS verdict, v.checked, v.explanation FROM verdicts v"
     " JOIN verdict_names n ON n.code = v.verdict",
     "CREATE VIEW v_rules AS SELECT r.rule, n.name AS verdict, r.checked, r.explanation FROM rules r"
@@ -301,6 +314,7 @@ int store_schema_fill_names(sqlite3 *database)
         {"disk_operation_names", disk_operation_name, 0, UINT8_MAX},
         {"file_kinds", file_kind_name, 0, UINT8_MAX},
         {"disk_results", disk_result_name, 0, UINT8_MAX},
+        {"step_inputs", step_input_name, 0, UINT8_MAX},
         {"fault_origins", fault_origin_name, 0, UINT8_MAX},
         {"warning_kinds", warning_kind_name, 0, UINT8_MAX},
         {"opcodes", opcode_name, -20, 110},

@@ -9,7 +9,7 @@
 #include <sqlite3.h>
 
 #define STORE_APPLICATION_ID 0x7a6b7369 /* "zksi", in the header of the file */
-#define STORE_SCHEMA_VERSION 6
+#define STORE_SCHEMA_VERSION 7
 #define STORE_SCHEMA_OLDEST 3 /* that can be read; it lacks the last three columns of table run */
 
 /* One statement each, NULL after the last. */

@@ -5,6 +5,7 @@
 #include "protocol/node.h"
 #include "protocol/observed_server.h"
 #include "sim/record/record_names.h"
+#include "sim/record/steps.h"
 #include "sim/world/fault.h"
 
 /* ---- nodes --------------------------------------------------------------------------------------------------- */
@@ -421,6 +422,19 @@ static void bind_message(sqlite3_stmt *statement, int base, const struct record 
     row_put_null_if(&binder, (int64_t)row->delivered_seq, 0);
     row_put_blob(&binder, row->octets);
     row_put_text(&binder, row->fields.length > 0 ? row->fields : (struct pool_text){0, -1});
+    row_put_integer(&binder, row->is_lost);
+    row_put_null_if(&binder, row->fault, 0);
+}
+
+/* The id of one of so many rows, or 0. */
+static uint32_t take_reference(struct row_reader *reader, guint count)
+{
+    const int64_t id = row_take_or(reader, 0);
+    if (id < 0 || id > count) {
+        row_fail(reader, "it refers to a row that does not exist");
+        return 0;
+    }
+    return (uint32_t)id;
 }
 
 static void read_message(struct row_reader *reader)
@@ -437,7 +451,50 @@ static void read_message(struct row_reader *reader)
     row.delivered_seq = (uint64_t)row_take_or(reader, 0);
     row.octets = row_take_text(reader);
     row.fields = row_take_json(reader);
+    row.is_lost = row_take_integer(reader) != 0;
+    row.fault = take_reference(reader, reader->record->faults->len);
     g_array_append_val(reader->record->messages, row);
+}
+
+/* ---- steps ---- */
+
+static GArray *step_rows(const struct record *record)
+{
+    return record->steps;
+}
+
+static void bind_step(sqlite3_stmt *statement, int base, const struct record *record, guint index)
+{
+    const struct step_row *row = record_step_at(record, index);
+    struct row_binder binder = {statement, record, base};
+    row_put_integer(&binder, (int64_t)index + 1);
+    row_put_integer(&binder, row->node);
+    row_put_integer(&binder, row->input);
+    row_put_text(&binder, row->name);
+    row_put_integer(&binder, row->time_ns);
+    row_put_integer(&binder, (int64_t)row->after_seq);
+    row_put_integer(&binder, (int64_t)row->last_seq);
+    row_put_null_if(&binder, row->cause, 0);
+    row_put_null_if(&binder, row->message, 0);
+    row_put_null_if(&binder, row->fault, 0);
+}
+
+/* A cause comes before its step, so each walk backwards ends. */
+static void read_step(struct row_reader *reader)
+{
+    const struct record *record = reader->record;
+    struct step_row row;
+    row_take_id(reader, (int64_t)record->steps->len + 1);
+    row.node = row_take_node(reader);
+    row.input = (enum step_input)row_take_enum(reader, step_input_name);
+    row.name = row_take_text(reader);
+    row.time_ns = row_take_integer(reader);
+    row.after_seq = (uint64_t)row_take_integer(reader);
+    row.last_seq = (uint64_t)row_take_integer(reader);
+    row.cause = take_reference(reader, record->steps->len);
+    row.message = take_reference(reader, record->messages->len);
+    row.fault = take_reference(reader, record->faults->len);
+    g_array_append_val(record->steps, row);
 }
 
 /* ---- variables ---- */
@@ -724,7 +781,8 @@ static void read_warning(struct row_reader *reader)
 #define MESSAGE_COLUMNS_OF_SCHEMA_3                                                                                    \
     "id, sender, receiver, channel, connection, sent_ns, delivered_ns, seq, delivered_seq, octets"
 
-const char *const store_message_columns_of_schema_3 = MESSAGE_COLUMNS_OF_SCHEMA_3 ", NULL";
+const char *const store_message_columns_of_schema_3 = MESSAGE_COLUMNS_OF_SCHEMA_3 ", NULL, 0, NULL";
+const char *const store_message_columns_of_schema_6 = MESSAGE_COLUMNS_OF_SCHEMA_3 ", fields, 0, NULL";
 
 #define FAULT_COLUMNS_OF_SCHEMA_4 "id, time_ns, seq, kind, node, peer, detail"
 
@@ -752,14 +810,16 @@ const struct store_table store_tables[STORE_TABLE_COUNT] = {
      NULL},
     {"observations", "id, node, type, value0, value1, value2, value3, value4, value5, time_ns, seq", 11, 1,
      observation_rows, bind_observation, read_observation, NULL},
-    {"messages", MESSAGE_COLUMNS_OF_SCHEMA_3 ", fields", 11, 1, message_rows, bind_message, read_message,
-     message_is_pending},
-    {"variables", "id, node, time_ns, seq, name, value", 6, 1, variable_rows, bind_variable, read_variable, NULL},
-    {"disk_operations", "id, node, operation, file_kind, file_zxid, octets, result, started_ns, finished_ns, seq", 10,
-     1, disk_rows, bind_disk, read_disk, NULL},
     {"faults",
      FAULT_COLUMNS_OF_SCHEMA_4 ", origin, targets, other_targets, drawn_value, is_end, lasts_ns, setting, argument", 15,
      1, fault_rows, bind_fault, read_fault, NULL},
+    {"messages", MESSAGE_COLUMNS_OF_SCHEMA_3 ", fields, is_lost, fault", 13, 1, message_rows, bind_message,
+     read_message, message_is_pending},
+    {"variables", "id, node, time_ns, seq, name, value", 6, 1, variable_rows, bind_variable, read_variable, NULL},
+    {"disk_operations", "id, node, operation, file_kind, file_zxid, octets, result, started_ns, finished_ns, seq", 10,
+     1, disk_rows, bind_disk, read_disk, NULL},
+    {"steps", "id, node, input, name, time_ns, after_seq, last_seq, cause, message, fault", 10, 1, step_rows, bind_step,
+     read_step, NULL},
     {"verdicts", "id, guarantee, verdict, checked, explanation", 5, 1, verdict_rows, bind_verdict, read_verdict, NULL},
     {"rules", "id, rule, verdict, checked, explanation", 5, 1, rule_rows, bind_rule, read_rule, NULL},
     {"sometimes", "id, line, seen", 3, 1, sometimes_rows, bind_sometimes, read_sometimes, NULL},

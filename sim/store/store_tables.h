@@ -21,11 +21,13 @@ struct store_table {
     bool (*is_pending)(const struct record *record, guint index);
 };
 
-#define STORE_TABLE_COUNT 17
+#define STORE_TABLE_COUNT 18
 extern const struct store_table store_tables[STORE_TABLE_COUNT];
 
 /* Selects the columns of `messages` in a file that lacks `fields`. */
 extern const char *const store_message_columns_of_schema_3;
+/* The same in one that lacks only `is_lost` and `fault`. */
+extern const char *const store_message_columns_of_schema_6;
 
 /* Selects the columns of `faults` in a file that has only their sentences (old_faults.h). */
 extern const char *const store_fault_columns_of_schema_4;

@@ -69,6 +69,7 @@ void datagram_lose(struct world *world, uint32_t slot)
 void datagram_arrive(struct world *world, uint32_t slot, const struct segment *segment)
 {
     if (!datagram_reaches(world, slot)) {
+        network_note_drop(&world->network, link_of(slot, 0), segment);
         datagram_lose(world, slot);
         return;
     }
@@ -91,6 +92,7 @@ static int64_t add_row_of_copy(struct record *record, int64_t original)
     struct message_row row = g_array_index(record->messages, struct message_row, original);
     row.connection = -ABS(row.connection);
     row.seq = record_next_seq(record);
+    row.fault = 0;
     g_array_append_val(record->messages, row);
     return (int64_t)record->messages->len - 1;
 }

@@ -215,6 +215,7 @@ void network_drop(struct network *network, uint32_t link_index)
 {
     while (network_link(network, link_index)->count > 0) {
         struct segment segment = network_take(network, link_index);
+        network_note_drop(network, link_index, &segment);
         network_free_octets(network, &segment);
     }
     struct link *link = network_link(network, link_index);

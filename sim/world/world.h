@@ -255,6 +255,7 @@ typedef const char *(world_inspector)(const struct world *world);
 struct world_reader {
     void (*read_variables)(const struct world *world, uint32_t node); /* before the outputs are carried out */
     void (*read_messages)(const struct world *world, uint32_t node, uint32_t first_row); /* afterwards */
+    const char *(*name_timer)(const struct world *world, uint32_t node, uint64_t timer);
 };
 
 /* Hears what plug-ins do on their connections (sim/record/tap/stream_tap.h). */
@@ -315,10 +316,12 @@ struct world {
     struct fresh *fresh; /* the scheduler reads and then empties it with world_clear_fresh() */
     uint32_t fresh_count, fresh_capacity;
     /* not state: the host's */
-    struct outputs *outputs; /* of the last step */
-    struct record *record;   /* NULL: nothing is recorded */
-    int level;               /* enum record_level */
-    world_watcher *watcher;  /* NULL: nobody watches */
+    struct outputs *outputs;     /* of the last step */
+    struct record *record;       /* NULL: nothing is recorded */
+    int level;                   /* enum record_level */
+    struct step_recorder *steps; /* NULL: steps are not recorded */
+    void *losses;                /* with them: see losses.h */
+    world_watcher *watcher;      /* NULL: nobody watches */
     void *watcher_self;
     world_message_watcher *message_watcher; /* NULL: nobody watches */
     void *message_watcher_self;
@@ -378,6 +381,8 @@ void world_set_application(struct world *world, uint32_t client, const struct ap
 
 /* From here on into this record (NULL: none); adds the rows of the nodes. */
 void world_set_record(struct world *world, struct record *record, int level);
+/* From now on, no steps are recorded. */
+void world_forget_steps(struct world *world);
 void world_set_watcher(struct world *world, world_watcher *watcher, void *self);
 void world_set_message_watcher(struct world *world, world_message_watcher *watcher, void *self);
 void world_set_step_watchers(struct world *world, world_step_watcher *before, world_step_watcher *after, void *self);

@@ -196,7 +196,8 @@ static uint64_t octets_recorded(const struct record *record)
            (uint64_t)record->observations->len * sizeof(struct observation_row) +
            (uint64_t)record->events->len * sizeof(struct event_row) +
            (uint64_t)record->messages->len * sizeof(struct message_row) +
-           (uint64_t)record->disks->len * sizeof(struct disk_row) + record->pool->len;
+           (uint64_t)record->disks->len * sizeof(struct disk_row) +
+           (uint64_t)record->steps->len * sizeof(struct step_row) + record->pool->len;
 }
 
 /* From here on the world records nothing either: a part of the story is worth as little as none. */
@@ -205,6 +206,7 @@ static void fill_up(struct wire_tap *tap)
     struct record *record = tap->world->record;
     record_observe(record, 0, (int64_t)tap->world->now,
                    &(struct observation){OBSERVE_CAPACITY, .value = {(int64_t)octets_recorded(record)}});
+    world_forget_steps(tap->world);
     tap->world->record = NULL;
     tap->full = true;
 }

@@ -1,0 +1,58 @@
+#include "sim/record/steps.h"
+
+const struct step_row *step_of(const struct record *record, uint64_t seq)
+{
+    guint first = 0;
+    for (guint end = record->steps->len; first < end;) {
+        const guint middle = first + (end - first) / 2;
+        if (record_step_at(record, middle)->last_seq < seq) {
+            first = middle + 1;
+        } else {
+            end = middle;
+        }
+    }
+    return first < record->steps->len && step_has_seq(record_step_at(record, first), seq)
+               ? record_step_at(record, first)
+               : NULL;
+}
+
+const struct step_row *step_cause(const struct record *record, const struct step_row *step)
+{
+    return step == NULL || step->cause == 0 ? NULL : record_step_at(record, step->cause - 1);
+}
+
+const struct message_row *step_message(const struct record *record, const struct step_row *step)
+{
+    return step == NULL || step->message == 0 ? NULL : record_message_at(record, step->message - 1);
+}
+
+static bool continues_own_work(const struct record *record, const struct step_row *step)
+{
+    const struct step_row *cause = step_cause(record, step);
+    return cause != NULL && cause->node == step->node &&
+           (step->input == STEP_DISK || step->input == STEP_TASK || step->input == STEP_MESSAGE);
+}
+
+const struct step_row *step_origin(const struct record *record, const struct step_row *step)
+{
+    while (continues_own_work(record, step)) {
+        step = step_cause(record, step);
+    }
+    return step;
+}
+
+const struct message_row *message_that_prompted(const struct record *record, uint64_t seq)
+{
+    return step_message(record, step_origin(record, step_of(record, seq)));
+}
+
+const struct step_row *timer_that_prompted(const struct record *record, uint64_t seq)
+{
+    const struct step_row *origin = step_origin(record, step_of(record, seq));
+    return origin != NULL && origin->input == STEP_TIMER ? origin : NULL;
+}
+
+const struct fault_row *fault_that_lost(const struct record *record, const struct message_row *message)
+{
+    return message->fault == 0 ? NULL : record_fault_at(record, message->fault - 1);
+}
