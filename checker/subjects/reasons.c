@@ -8,6 +8,7 @@
 #include "protocol/wire/op.h"
 #include "sim/record/queries.h"
 #include "sim/record/statements.h"
+#include "sim/record/steps.h"
 
 /* "client-1's delete of /a" */
 static void add_write(GString *out, const struct record *record, const struct znode_change *change)
@@ -212,37 +213,27 @@ void reason_of_old_view(GString *out, const struct finding *finding)
 
 /* ---- atomic commit ---- */
 
-static bool decides_by_timeouts(struct scenario_line line)
-{
-    bool does = false;
-    for (uint32_t i = 0; i < line.count; i++) {
-        does |= g_str_equal(line.words[i].text, "termination=timeouts");
-    }
-    return does;
-}
-
-/* Names a site of the evidence that has aborted without having been precommitted. */
-static void add_lone_abort(GString *out, const struct finding *finding)
+/* Tells of the first site of the evidence that has made this decision when its timer fired.  Returns whether there is one. */
+static bool add_timed_decision(GString *out, const struct finding *finding, bool is_commit)
 {
     const struct record *record = finding->record;
-    g_string_append(out, " With termination=timeouts, a site that has not restarted decides alone when its timer "
-                         "fires. It commits if it is precommitted, and otherwise aborts.");
     for (guint i = 0; i < finding->evidence->len; i++) {
         const struct evidence *cited = finding_evidence_at(finding, i);
         const struct observation_row *decision =
             cited->kind != EVIDENCE_OBSERVATION ? NULL : record_observation_at(record, cited->row);
-        if (decision == NULL || decision->type != OBSERVE_COMMIT_DECIDED || decision->commit_decided.is_commit != 0) {
+        if (decision == NULL || decision->type != OBSERVE_COMMIT_DECIDED ||
+            (decision->commit_decided.is_commit != 0) != is_commit ||
+            timer_that_prompted(record, decision->seq, TIMER_COMMIT_TIMEOUT) == NULL) {
             continue;
         }
-        const struct observation_row *last =
-            last_observation(record, KINDS(OBSERVE_COMMIT_PRECOMMITTED, OBSERVE_COMMIT_RECOVERED), decision->node,
-                             before_seq(decision->seq));
-        if (last == NULL) {
-            g_autofree char *name = node_name_of(record, decision->node);
-            g_string_append_printf(out, " %s was not precommitted yet.", name);
-            return;
-        }
+        const bool is_prepared = last_observation(record, KINDS(OBSERVE_COMMIT_PRECOMMITTED), decision->node,
+                                                  before_seq(decision->seq)) != NULL;
+        g_autofree char *name = node_name_of(record, decision->node);
+        g_string_append_printf(out, " %s %s when its timer fired, and was %sprecommitted then.", name,
+                               is_commit ? "committed" : "aborted", is_prepared ? "" : "not ");
+        return true;
     }
+    return false;
 }
 
 void reason_of_commit(GString *out, const struct finding *finding)
@@ -256,16 +247,15 @@ void reason_of_commit(GString *out, const struct finding *finding)
          " In two-phase commit, a site that has voted yes may not decide alone. It waits for the coordinator, or for a "
          "site that knows the decision."},
         {"quorum", GUARANTEE_AC_NON_BLOCKING, " In quorum commit, sites that reach no quorum may not decide."},
-        {"3pc", GUARANTEE_AC_AGREEMENT,
-         " In three-phase commit, sites that time out decide without the silent ones, which may only be slow or cut "
-         "off. They commit if one of them is precommitted, and otherwise abort."},
     };
     struct scenario_line line = {0};
     const char *protocol =
         statements_next(record_statements(finding->record), STATEMENT_ATOMIC_COMMIT, &line) ? line_peek(&line) : NULL;
-    if (g_strcmp0(protocol, "3pc") == 0 && finding->guarantee == GUARANTEE_AC_AGREEMENT && decides_by_timeouts(line)) {
-        add_lone_abort(out, finding);
-        return;
+    if (finding->guarantee == GUARANTEE_AC_AGREEMENT) {
+        const bool has_abort = add_timed_decision(out, finding, false);
+        if (add_timed_decision(out, finding, true) || has_abort) {
+            g_string_append(out, " A silent site may only be slow or cut off.");
+        }
     }
     for (size_t i = 0; i < ARRAY_LENGTH(rules); i++) {
         if (g_strcmp0(protocol, rules[i].protocol) == 0 && finding->guarantee == rules[i].guarantee) {

@@ -11,7 +11,7 @@ bool *mishaps_find_overtaken(const struct record *record);
 /* Whether the run's network lost, duplicated or delayed datagrams. */
 bool mishaps_are_possible(const struct record *record);
 
-/* Whether a message never arrived although the record shows nothing that can have dropped it.  In doubt it is lost. */
+/* Whether a message is still under way at the end.  A record without steps does not say, so in doubt it is lost. */
 bool mishaps_is_undelivered(const struct record *record, const struct message_row *message);
 
 /* Whether the receiver of a lost message was down, or had not started yet.  The timeline must not be past the message. */

@@ -8,7 +8,6 @@
 #define PLOTS_LESSON_LESSON_H
 
 #include "checker/drivers/debug/edits.h"
-#include "checker/drivers/debug/timers.h"
 #include "sim/scenario/scenario.h"
 
 enum step_look { STEP_PLAIN, STEP_FAULT, STEP_HARM };
@@ -56,7 +55,6 @@ struct lesson {
 struct lesson_order {
     const struct record *record; /* checked, with its messages */
     const struct scenario *scenario;
-    const struct timers *timers;
     const struct verdict_row *violation; /* or NULL */
     int64_t violation_ns;
     const GArray *edits; /* struct edit: what the user has added, or NULL */

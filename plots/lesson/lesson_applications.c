@@ -6,6 +6,7 @@
 #include "plots/lesson/lesson_builder.h"
 #include "protocol/recipes/strawman.h"
 #include "sim/record/observation_info.h"
+#include "sim/record/steps.h"
 
 #define BOXES_MAX 1000U
 
@@ -221,9 +222,10 @@ static void tell_said(const struct telling *telling, const struct observation_ro
 {
     struct lesson_builder *builder = telling->builder;
     const struct record *record = builder->record;
-    const struct message_row *heard = telling->nodes[said->node].heard;
-    const struct timer_run *timeout =
-        timers_expired(builder->order->timers, said->node, TIMER_PLUGIN, said->time_ns, said->time_ns);
+    const struct message_row *heard = message_that_prompted(record, said->seq);
+    const int64_t timeout_ns = (int32_t)said->type < OBSERVE_PLUGIN_FIRST
+                                   ? -1
+                                   : step_delay_ns(record, timer_that_prompted(record, said->seq, TIMER_NONE));
     struct own_states states = own_states_of(record);
     bool is_state = states.count > 0 && (int32_t)said->type >= states.first;
     const char *words = words_taken(builder, diagram_describe_observation(record, &said->observation));
@@ -233,10 +235,10 @@ static void tell_said(const struct telling *telling, const struct observation_ro
                                    : states.count > 0 ? WEIGHT_DETAIL
                                                       : WEIGHT_USUAL);
     step.weight = is_state && (int32_t)said->type < states.first + states.count - 1 ? WEIGHT_USUAL : step.weight;
-    if (timeout != NULL) {
+    if (timeout_ns >= 0) {
         propose(builder, step, "A timer of " WHO " expires after %s, so " IT " %s.",
-                words_of_duration(builder, MIN(timeout->until_ns, timeout->due_ns) - timeout->from_ns), deed);
-    } else if (heard != NULL && said->time_ns - heard->delivered_ns < MS && !telling->nodes[said->node].has_session) {
+                words_of_duration(builder, timeout_ns), deed);
+    } else if (heard != NULL && !telling->nodes[said->node].has_session) {
         propose(builder, step, WHO " get" S " “%s” from %s, so " IT " %s.",
                 words_taken(builder, g_strdup(diagram_name_message(record, heard))),
                 words_of_node(builder, heard->from), deed);

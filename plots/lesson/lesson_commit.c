@@ -3,6 +3,7 @@
 #include "plots/diagram/happenings.h"
 #include "plots/lesson/lesson_builder.h"
 #include "protocol/commit/commit_message.h"
+#include "sim/record/steps.h"
 
 /* What a site has sent and got in its present life. */
 struct site {
@@ -10,10 +11,9 @@ struct site {
     struct commit_message question;
     uint32_t asked, answered; /* masks: who got that question, and who has answered */
     bool has_asked, has_decided, has_restarted;
-    bool has_refused; /* its vote is no, which says all */
-    int64_t heard_ns;
-    uint64_t heard_node;             /* has the bit of its sender */
-    const struct timer_run *timeout; /* that has expired since it last heard something */
+    bool has_refused;               /* its vote is no, which says all */
+    uint64_t heard_node;            /* has the bit of its sender */
+    const struct step_row *timeout; /* that has prompted its present write */
 };
 
 static bool is_question(enum commit_message_type type)
@@ -34,7 +34,7 @@ static const char *sender_of(struct lesson_builder *builder, const struct site *
 /* "B has heard nothing for 2 s", or from whom it has not. */
 static const char *words_of_silence(struct lesson_builder *builder, const struct site *site)
 {
-    const char *length = words_of_duration(builder, site->timeout->until_ns - site->timeout->from_ns);
+    const char *length = words_of_duration(builder, step_delay_ns(builder->record, site->timeout));
     uint32_t silent = site->asked & ~site->answered;
     if (silent == 0) {
         return words_of(builder, WHO " " HAS " heard nothing for %s", length);
@@ -156,7 +156,7 @@ static void tell_blocked(struct lesson_builder *builder, const struct observatio
 static void tell_recovered(struct lesson_builder *builder, struct site *site, const struct observation_row *said)
 {
     enum commit_state state = (enum commit_state)said->commit_recovered.state;
-    *site = (struct site){.has_decided = commit_is_decided(state), .has_restarted = true, .heard_ns = said->time_ns};
+    *site = (struct site){.has_decided = commit_is_decided(state), .has_restarted = true};
     if (site->has_decided) {
         propose(builder, step_of(said, WEIGHT_HIGH), WHO " find" S " the decision to %s in " ITS " log.",
                 state == COMMIT_COMMITTED ? "commit" : "abort");
@@ -165,19 +165,6 @@ static void tell_recovered(struct lesson_builder *builder, struct site *site, co
         propose(builder, step_of(said, WEIGHT_HIGH),
                 WHO " find" S " a vote but no decision in " ITS " log, so " IT " ask" S " the others.");
     }
-}
-
-/* Returns when the site began to write the record that has just become durable. */
-static int64_t write_began_ns(const struct record *record, const struct observation_row *said)
-{
-    for (guint i = record->disks->len; i-- > 0;) {
-        const struct disk_row *row = &g_array_index(record->disks, struct disk_row, i);
-        if (row->node == said->node && row->operation == OUTPUT_APPEND && row->started_ns <= said->time_ns &&
-            row->seq < said->seq) {
-            return row->started_ns;
-        }
-    }
-    return said->time_ns;
 }
 
 /* A site before a message arrived. */
@@ -190,17 +177,15 @@ struct past {
 static struct site site_at_write(const struct lesson_builder *builder, const struct site *now, const GArray *past,
                                  const struct observation_row *said)
 {
-    int64_t began_ns = write_began_ns(builder->record, said);
+    const struct step_row *origin = step_origin(builder->record, step_that_made(builder->record, said->seq));
+    const int64_t began_ns = origin == NULL ? said->time_ns : origin->time_ns;
     struct site then = *now;
     for (guint i = past->len; i-- > 0 && g_array_index(past, struct past, i).time_ns > began_ns;) {
         then.heard = g_array_index(past, struct past, i).site.heard;
-        then.heard_ns = g_array_index(past, struct past, i).site.heard_ns;
         then.heard_node = g_array_index(past, struct past, i).site.heard_node;
         then.answered = g_array_index(past, struct past, i).site.answered;
     }
-    /* A site begins to write in the step in which it decides, so the reason is its last input. */
-    then.timeout =
-        timers_expired(builder->order->timers, said->node, TIMER_COMMIT_TIMEOUT, then.heard_ns + 1, began_ns);
+    then.timeout = timer_that_prompted(builder->record, said->seq, TIMER_COMMIT_TIMEOUT);
     return then;
 }
 
@@ -236,12 +221,11 @@ static void take_sent(struct lesson_builder *builder, struct site *site, const s
     if (message->type != site->question.type || message->round != site->question.round) {
         site->asked = site->answered = 0;
     }
-    const struct timer_run *timeout = timers_expired(builder->order->timers, row->from, TIMER_COMMIT_TIMEOUT,
-                                                     row->sent_ns - AT_ONCE_NS, row->sent_ns);
+    const struct step_row *timeout = timer_that_prompted(builder->record, row->seq, TIMER_COMMIT_TIMEOUT);
     if (message->type == COMMIT_INQUIRE && !site->has_asked && timeout != NULL) {
         propose(builder, (struct proposal){row->sent_ns, row->seq, row->from, WEIGHT_HIGH, .look = STEP_PLAIN},
                 WHO " " HAS " heard nothing for %s, so " IT " ask" S " the others what they know.",
-                words_of_duration(builder, timeout->until_ns - timeout->from_ns));
+                words_of_duration(builder, step_delay_ns(builder->record, timeout)));
     }
     site->has_asked |= message->type == COMMIT_INQUIRE;
     site->question = *message;
@@ -279,7 +263,6 @@ void tell_commit(struct lesson_builder *builder)
             struct site *site = &sites[row->to];
             g_array_append_vals(pasts->pdata[row->to], &(struct past){row->delivered_ns, *site}, 1);
             site->heard = message;
-            site->heard_ns = row->delivered_ns;
             site->heard_node = UINT64_C(1) << (row->from & 63);
             site->answered |= is_question(message.type) ? 0 : bit_of(builder, row->from);
         }

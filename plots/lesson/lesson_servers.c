@@ -3,6 +3,7 @@
 
 #include "plots/lesson/lesson_builder.h"
 #include "protocol/wire/packet.h"
+#include "sim/record/steps.h"
 
 /* What the record has said of one server so far. */
 struct server_story {
@@ -205,11 +206,11 @@ static void tell_synchronisation(const struct ensemble *ensemble, const struct o
 
 static const char *words_of_step_down(struct lesson_builder *builder, const struct observation_row *said, bool has_led)
 {
-    const struct timer_run *silence =
-        timers_expired(builder->order->timers, said->node, TIMER_LEARNER_READ, said->time_ns - MS, said->time_ns);
-    if (silence != NULL) {
+    const int64_t silence_ns =
+        step_delay_ns(builder->record, timer_that_prompted(builder->record, said->seq, TIMER_LEARNER_READ));
+    if (silence_ns >= 0) {
         return words_of(builder, WHO " " HAS " heard nothing from the leader for %s",
-                        words_of_duration(builder, silence->until_ns - silence->from_ns));
+                        words_of_duration(builder, silence_ns));
     }
     switch (said->stepped_down.reason) {
     case STEP_DOWN_NO_QUORUM:

@@ -7,6 +7,7 @@
 #include "protocol/wire/op.h"
 #include "sim/base/text/order.h"
 #include "sim/record/queries.h"
+#include "sim/record/steps.h"
 
 #define FEW_CLIENTS 4U
 #define BOXES_MAX 500U
@@ -34,13 +35,13 @@ static guint count_clients(const struct record *record)
 
 static void tell_disconnection(struct lesson_builder *builder, struct proposal step, const struct session_row *before)
 {
-    const struct timer_run *silence =
-        timers_expired(builder->order->timers, step.node, TIMER_CLIENT_READ, step.time_ns - MS, step.time_ns);
+    const int64_t silence_ns =
+        step_delay_ns(builder->record, timer_that_prompted(builder->record, step.seq, TIMER_CLIENT_READ));
     const char *server = words_of_node(builder, before->server);
     step.weight = *words_of_tie(builder, step.node) == '\0' ? step.weight : WEIGHT_HIGH;
-    if (silence != NULL) {
+    if (silence_ns >= 0) {
         propose(builder, step, WHO " " HAS " heard nothing from %s for %s, so " IT " close" S " the connection.",
-                server, words_of_duration(builder, silence->until_ns - silence->from_ns));
+                server, words_of_duration(builder, silence_ns));
     } else {
         propose(builder, step, WHO " lose" S " " ITS " connection to %s.", server);
     }

@@ -310,7 +310,7 @@ static struct lesson_order order_of(const struct page_lesson *page)
     const struct record *record = page->record;
     const struct verdict_row *about = page->guarantee == NULL ? NULL : verdict_named(record, page->guarantee);
     struct lesson_order order = {
-        record, page->scenario, page->timers,
+        record, page->scenario,
         .violation = about != NULL && about->verdict == VERDICT_VIOLATED ? about : diagnosis_violation(record, NULL)};
     order.edits = page->edited == NULL ? NULL : page->edited->edits;
     order.violation_ns = order.violation == NULL ? 0 : page_opens_ns(record, order.violation);

@@ -6,6 +6,7 @@
 #define PLOTS_PAGE_PAGE_LESSON_H
 
 #include "checker/drivers/debug/edits.h"
+#include "checker/drivers/debug/timers.h"
 #include "plots/lesson/lesson.h"
 
 struct page_lesson {

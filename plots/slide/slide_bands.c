@@ -145,6 +145,17 @@ static const struct fault_row *in_force(const struct story *story, fault_test *h
     return NULL;
 }
 
+/* The story has copies of the record's faults.  The loss rate of datagrams lasts throughout, and gets no band. */
+static const struct fault_row *among_faults(const struct story *story, const struct fault_row *fault)
+{
+    for (guint i = 0; fault != NULL && fault->kind != FAULT_DATAGRAMS && i < story->faults->len; i++) {
+        if (fault_at(story, i)->seq == fault->seq && fault_at(story, i)->kind == fault->kind) {
+            return fault_at(story, i);
+        }
+    }
+    return NULL;
+}
+
 static void add_touch(const struct story *story, GArray *touches, const struct diagram_row *row,
                       const struct fault_row *fault, int rank)
 {
@@ -170,7 +181,11 @@ static const struct fault_row *configure_before_exit(const struct story *story, 
 static void find_touches(const struct story *story, const struct diagram_row *row, GArray *touches)
 {
     int rank = MIN((int)row->rank, RANK_LINK);
-    if (row->kind == DIAGRAM_NOTE ? row->to >= 0 : row->is_lost || row->is_late) {
+    const struct message_row *lost =
+        row->is_lost && story->record->steps->len > 0 ? story_message_of(story, row) : NULL;
+    if (lost != NULL) {
+        add_touch(story, touches, row, among_faults(story, fault_that_lost(story->record, lost)), rank + 1);
+    } else if (row->kind == DIAGRAM_NOTE ? row->to >= 0 : row->is_lost || row->is_late) {
         add_touch(story, touches, row, in_force(story, hits_way, row), rank + 1);
     }
     add_touch(story, touches, row, in_force(story, cuts_off, row), rank - 1);

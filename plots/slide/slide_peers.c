@@ -32,11 +32,11 @@ static bool went_wrong(const struct story *story, const struct message_row *mess
                      diagram_is_late(message, story->is_overtaken[message - story_message(story, 0)]);
 }
 
-/* The message that the sender reacted to, or NULL. */
-static const struct message_row *trigger_of(const struct story *story, const struct message_row *message)
+/* The message of a peer or a server that prompted the row with this seq, or NULL.  A client's are drawn as calls. */
+static const struct message_row *prompt_of(const struct story *story, uint64_t seq)
 {
-    const struct message_row *input = story_last_arrival(story, -1, sending_of(message));
-    return input != NULL && message->sent_ns - input->delivered_ns < STORY_AT_ONCE_NS ? input : NULL;
+    const struct message_row *input = message_that_prompted(story->record, seq);
+    return input != NULL && input->channel != CHANNEL_CLIENT ? input : NULL;
 }
 
 /* The first message that the receiver sent back, or NULL. */
@@ -55,7 +55,7 @@ static const struct message_row *answer_to(const struct story *story, const stru
 
 void story_visit_message(struct story *story, const void *row, int rank)
 {
-    const struct message_row *message = row, *trigger = trigger_of(story, message);
+    const struct message_row *message = row, *trigger = prompt_of(story, message->seq);
     story_keep_message(story, message, rank);
     story_reach(story, story_visit_message, trigger,
                 trigger != NULL && trigger->from == message->to ? rank - 1 : rank - 2);
@@ -190,11 +190,9 @@ void story_follow_peer(struct story *story, struct story_point at, int rank)
 static const struct message_row *find_reply(const struct story *story, const struct operation_row *request,
                                             const struct message_row **sent)
 {
-    const struct message_row *reply = story_last_arrival(
-        story, -1, (struct story_point){request->client, request->returned_ns, request->returned_seq});
+    const struct message_row *reply = prompt_of(story, request->returned_seq);
     *sent = reply == NULL ? NULL : story_last_arrival(story, request->client, sending_of(reply));
-    if (*sent == NULL || (*sent)->seq < request->invoked_seq ||
-        request->returned_ns - reply->delivered_ns > STORY_AT_ONCE_NS) {
+    if (*sent == NULL || (*sent)->seq < request->invoked_seq) {
         return NULL;
     }
     for (const struct message_row *other = story_message(story, first_message_from(story->record, (*sent)->sent_ns));

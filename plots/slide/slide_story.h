@@ -21,9 +21,10 @@
 #include "checker/subjects/subject.h"
 #include "plots/slide/slide.h"
 #include "protocol/wire/jute.h"
+#include "sim/record/steps.h"
 
 #define STORY_BEFORE_NS (2 * INT64_C(1000000000)) /* how far a step looks back beyond the first evidence */
-#define STORY_AT_ONCE_NS INT64_C(50000000)        /* what a node does later than this is no reaction to a message */
+#define STORY_AT_ONCE_NS INT64_C(50000000)        /* a reader takes what happens within this for one moment */
 
 struct story {
     const struct record *record;
@@ -176,6 +177,9 @@ const struct message_row *story_last_arrival(const struct story *story, int32_t 
 
 /* The last observation of that type until then; the node may be -1 for any. */
 const struct observation_row *story_last_said(const struct story *story, int32_t type, struct story_point at);
+
+/* The message whose departure or late arrival the row shows. */
+const struct message_row *story_message_of(const struct story *story, const struct diagram_row *row);
 
 /* The transaction that a message between servers is about, or 0. */
 int64_t story_zxid_of(const struct record *record, const struct message_row *message);

@@ -97,6 +97,19 @@ const struct message_row *story_last_arrival(const struct story *story, int32_t 
     return last;
 }
 
+const struct message_row *story_message_of(const struct story *story, const struct diagram_row *row)
+{
+    const struct step_row *step = row->is_arrival ? step_that_made(story->record, row->seq) : NULL;
+    for (guint i = first_message_from(story->record, row->time_ns),
+               end = first_message_from(story->record, row->time_ns + 1);
+         row->kind == DIAGRAM_ARROW && step == NULL && i < end; i++) {
+        if (story_message(story, i)->seq == row->seq) {
+            return story_message(story, i);
+        }
+    }
+    return step_message(story->record, step);
+}
+
 const struct observation_row *story_last_said(const struct story *story, int32_t type, struct story_point at)
 {
     for (guint i = story->record->observations->len; i-- > 0;) {
@@ -177,9 +190,9 @@ static void keep_way(struct story *story, const struct diagram_row *step, int32_
                end = first_message_from(story->record, story->until_ns);
          i < end; i++) {
         const struct message_row *message = story_message(story, i), *heard = news[message->from];
-        bool tells = message->from == step->from ? message->sent_ns == step->time_ns
-                                                 : heard != NULL && heard->delivered_seq < message->seq &&
-                                                       message->sent_ns - heard->delivered_ns < STORY_AT_ONCE_NS;
+        bool tells = message->from == step->from
+                         ? message->sent_ns == step->time_ns
+                         : heard != NULL && message_that_prompted(story->record, message->seq) == heard;
         if (tells && message->delivered_seq != 0 && message->channel != CHANNEL_CLIENT && message->to != step->from &&
             news[message->to] == NULL) {
             news[message->to] = message;
@@ -193,8 +206,8 @@ static void keep_way(struct story *story, const struct diagram_row *step, int32_
 void story_add_wrong_step(struct story *story, const struct diagram_row *step, const struct divergence *divergence)
 {
     const struct story_point at = {step->from, step->time_ns, step->seq};
-    const struct message_row *input = story_last_arrival(story, -1, at);
-    if (input != NULL && input->delivered_ns == step->time_ns) {
+    const struct message_row *input = message_that_prompted(story->record, step->seq);
+    if (input != NULL && input->to == step->from && input->channel != CHANNEL_CLIENT) {
         story_keep_message(story, input, RANK_LINK);
     }
     for (guint i = 0; i < story->slide->rows->len; i++) {

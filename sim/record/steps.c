@@ -1,6 +1,8 @@
 #include "sim/record/steps.h"
 
-const struct step_row *step_of(const struct record *record, uint64_t seq)
+#include "protocol/wire/jute.h"
+
+const struct step_row *step_that_made(const struct record *record, uint64_t seq)
 {
     guint first = 0;
     for (guint end = record->steps->len; first < end;) {
@@ -35,7 +37,8 @@ static bool continues_own_work(const struct record *record, const struct step_ro
 
 const struct step_row *step_origin(const struct record *record, const struct step_row *step)
 {
-    while (continues_own_work(record, step)) {
+    /* A node may put other inputs off while it writes, so what follows a second write need not be the same work. */
+    for (unsigned writes = 0; continues_own_work(record, step) && (step->input != STEP_DISK || writes++ == 0);) {
         step = step_cause(record, step);
     }
     return step;
@@ -43,13 +46,22 @@ const struct step_row *step_origin(const struct record *record, const struct ste
 
 const struct message_row *message_that_prompted(const struct record *record, uint64_t seq)
 {
-    return step_message(record, step_origin(record, step_of(record, seq)));
+    return step_message(record, step_origin(record, step_that_made(record, seq)));
 }
 
-const struct step_row *timer_that_prompted(const struct record *record, uint64_t seq)
+const struct step_row *timer_that_prompted(const struct record *record, uint64_t seq, enum timer timer)
 {
-    const struct step_row *origin = step_origin(record, step_of(record, seq));
-    return origin != NULL && origin->input == STEP_TIMER ? origin : NULL;
+    const struct step_row *origin = step_origin(record, step_that_made(record, seq));
+    const bool does =
+        origin != NULL && origin->input == STEP_TIMER &&
+        (timer == TIMER_NONE || bytes_equal(record_octets(record, origin->name), bytes_of(timer_name(timer))));
+    return does ? origin : NULL;
+}
+
+int64_t step_delay_ns(const struct record *record, const struct step_row *step)
+{
+    const struct step_row *cause = step_cause(record, step);
+    return cause == NULL ? -1 : step->time_ns - cause->time_ns;
 }
 
 const struct fault_row *fault_that_lost(const struct record *record, const struct message_row *message)

@@ -85,7 +85,7 @@ void losses_note_drop(void *world, uint32_t link, int64_t message)
 {
     struct message_row *row = &g_array_index(((struct world *)world)->record->messages, struct message_row, message);
     row->is_lost = true;
-    if (row->fault == 0) { /* otherwise a cut has held it up until its connection ended */
+    if (row->fault == 0) { /* otherwise a fault has held it up until its connection ended */
         add_loss(world, link, (guint)message);
     }
 }
@@ -93,7 +93,8 @@ void losses_note_drop(void *world, uint32_t link, int64_t message)
 void losses_note_path(struct world *world, uint32_t link, uint32_t position)
 {
     const struct link *of = network_link(&world->network, link);
-    const bool is_cut = network_passage(&world->network, link) == PASSAGE_DROPPED;
+    const uint32_t to = world->network.connections[link / 2].ends[1 - link % 2].node;
+    const bool is_cut = network_passage(&world->network, link) == PASSAGE_DROPPED || world->nodes[to].life == LIFE_OFF;
     for (; position < of->count; position++) {
         const int64_t message = link_segment(of, position)->row;
         if (message >= 0 && !is_cut) {
@@ -112,6 +113,11 @@ void losses_note_fault(struct world *world)
         if (loss->time_ns == (int64_t)world->now &&
             record_message_at(world->record, loss->message)->delivered_seq == 0) {
             name_fault(world->record, loss);
+        }
+    }
+    for (uint32_t link = 0; link < 2 * world->network.count; link++) {
+        if (network_link(&world->network, link)->count > 0) {
+            losses_note_path(world, link, 0);
         }
     }
 }

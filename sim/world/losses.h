@@ -16,7 +16,7 @@ GArray *losses_new(void);
 /* The network has dropped the message with that index, which was on that link.  `world` is a struct world. */
 void losses_note_drop(void *world, uint32_t link, int64_t message);
 
-/* TCP keeps the link's messages from that position on, but they do not pass while a cut lasts. */
+/* TCP keeps the link's messages from that position on, but they do not pass during a cut or a power loss. */
 void losses_note_path(struct world *world, uint32_t link, uint32_t position);
 
 /* After a fault's row is complete. */

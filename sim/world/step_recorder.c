@@ -201,7 +201,7 @@ static void take_message(const struct world *world, struct step_row *step, uint3
                                                 message_is_duplicate(copy) && sent->connection != -copy->connection;) {
         sent--;
     }
-    const struct step_row *sender = sent == NULL ? NULL : step_of(record, sent->seq);
+    const struct step_row *sender = sent == NULL ? NULL : step_that_made(record, sent->seq);
     step->cause = sender == NULL ? 0 : (uint32_t)(sender - record_step_at(record, 0)) + 1;
 }
 

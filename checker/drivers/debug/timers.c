@@ -130,24 +130,3 @@ const GArray *timers_runs(const struct timers *timers)
 {
     return timers->runs;
 }
-
-const struct timer_run *timers_expired(const struct timers *timers, int32_t node, enum timer timer, int64_t from_ns,
-                                       int64_t until_ns)
-{
-    const struct timer_run *runs = (const struct timer_run *)(void *)timers->runs->data;
-    guint end = 0;
-    for (guint high = timers->runs->len; end < high;) {
-        guint middle = (end + high) / 2;
-        if (runs[middle].until_ns <= until_ns) {
-            end = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    for (guint i = end; i-- > 0 && runs[i].until_ns >= from_ns;) {
-        if (runs[i].has_expired && runs[i].node == node && runs[i].timer == timer) {
-            return &runs[i];
-        }
-    }
-    return NULL;
-}

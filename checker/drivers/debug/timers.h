@@ -1,6 +1,6 @@
 /* timers.h -- The timeouts that ran during one run, as its nodes had armed them.
  *
- * A record has only what a node did when a timeout expired.  A gate therefore asks each node for its deadlines after
+ * A record has only the timeouts that expired.  A gate therefore asks each node for its deadlines after
  * each of its steps.  Timeouts that pings and traffic restart early are left out.
  */
 #ifndef CHECKER_DRIVERS_DEBUG_TIMERS_H
@@ -29,9 +29,5 @@ world_gate timers_gate;
 
 /* After the run: struct timer_run, in the order in which they ended. */
 const GArray *timers_runs(const struct timers *timers);
-
-/* The last run of this timer that expired on the node within that time, or NULL. */
-const struct timer_run *timers_expired(const struct timers *timers, int32_t node, enum timer timer, int64_t from_ns,
-                                       int64_t until_ns);
 
 #endif

@@ -573,7 +573,7 @@ static void another_schema_version_is_refused(void)
     sqlite3_exec(database, "PRAGMA user_version = 77", NULL, NULL, NULL);
     sqlite3_close(database);
     check_load_error(path, STORE_ERROR_SCHEMA,
-                     ": this history has schema version 77, but this zksim reads versions 3 to 6");
+                     ": this history has schema version 77, but this zksim reads versions 3 to 7");
     record_free(record);
     remove_file(path);
 }
