@@ -31,6 +31,7 @@ enum evidence_part {
     PART_BLOCKED,  /* an observation: a site cannot decide */
     PART_WAITING,  /* a node that waits for a lock */
     PART_REQUEST,  /* an operation of a plug-in */
+    PART_OUTDATED, /* a read, or the observation of one, that has missed an earlier write */
     PART_PHASE,    /* a part of the node's wait, from time_ns to until_ns */
 };
 
@@ -289,6 +290,11 @@ static inline const struct finding_line *finding_line_at(const struct finding *f
 static inline const struct evidence *finding_evidence_at(const struct finding *finding, guint index)
 {
     return &g_array_index(finding->evidence, struct evidence, index);
+}
+
+static inline void finding_mark_last(struct finding *finding, enum evidence_part part)
+{
+    g_array_index(finding->evidence, struct evidence, finding->evidence->len - 1).part = part;
 }
 
 static inline const struct finding_waiter *finding_waiter_at(const struct finding *finding, guint index)

@@ -404,7 +404,7 @@ static void follow_program(struct story *story, const GPtrArray *calls, int rank
     guint count = calls->len;
     const struct operation_row *last = calls->pdata[count - 1];
     /* A program that fails mostly closes its session on the way out, after the calls that made it fail. */
-    if (last->opcode == OP_CLOSE_SESSION && g_str_equal(story->finding->check, CHECK_PROGRAM_FAILURE)) {
+    if (last->opcode == OP_CLOSE_SESSION && story->finding->guarantee == GUARANTEE_NO_CRASH) {
         story_keep_call(story, last, MIN(rank, RANK_DETAIL));
         count--;
     }

@@ -501,13 +501,15 @@ void story_add_dependencies(struct story *story)
         g_autofree char *deleted = record_copy(story->record, cited_call(story, 0)->path);
         const struct evidence *woken = finding_evidence_at(finding, finding->evidence->len - 1);
         need_deliveries(story, -1, deleted, last_seq_until(story, woken->time_ns));
-    } else if (g_str_equal(finding->check, OUTDATED_ANSWER)) {
-        const struct operation_row *read = cited_call(story, 1);
-        need_sync(&needs, read->client, read->invoked_seq, cited_call(story, 0));
-        need_answer(&needs, read);
-    } else if (g_str_equal(finding->check, "outdated-value") && finding->evidence->len >= 2) {
-        const struct evidence *read = finding_evidence_at(finding, 1);
-        need_sync(&needs, read->node, story_seq_of(story, read), NULL);
+    }
+    for (guint i = 0; i < finding->evidence->len; i++) {
+        const struct evidence *read = finding_evidence_at(finding, i);
+        if (read->part == PART_OUTDATED && read->kind == EVIDENCE_OPERATION) {
+            need_sync(&needs, read->node, cited_call(story, i)->invoked_seq, cited_call(story, 0));
+            need_answer(&needs, cited_call(story, i));
+        } else if (read->part == PART_OUTDATED) {
+            need_sync(&needs, read->node, story_seq_of(story, read), NULL);
+        }
     }
     for (guint i = 0; i < calls->len; i++) { /* it grows meanwhile */
         const struct operation_row *call = calls->pdata[i];

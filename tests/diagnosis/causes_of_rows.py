@@ -12,7 +12,7 @@ from contextlib import closing
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "support"))
 from harness import ZKSIM, check, run_tests, volume
-from programs import FOLDER, call
+from programs import FOLDER, call, has
 
 SCENARIOS = ("chaos", "chaos-commit", "chaos-recipes", "protocols/raft", "protocols/paxos", "protocols/queue-lock", "programs/counter-fixed", "3pc-partition")
 CONTRADICTIONS = {
@@ -90,6 +90,17 @@ def test_a_crash_closes_connections_and_a_restart_starts_the_node():
     with history_of(own("servers 3", "clients 1", "at 3s crash server 3 for 1s", "run for 8s")) as history:
         inputs = set(history.execute("SELECT input, name, fault FROM v_causes WHERE fault IS NOT NULL"))
         check(inputs == {("connection", "closed", "crash"), ("start", None, "restart")}, inputs)
+
+
+def test_a_history_keeps_its_causes_and_an_older_one_opens_without():
+    with history_of("3pc-partition") as history:
+        reason = "B aborted when its timer fired"
+        has(call(0, "check", "steps.db"), reason, "decided to abort (timeout)")
+        history.executescript("UPDATE steps SET cause = id WHERE id = 5")
+        has(call(2, "check", "steps.db"), "row 5 of table steps")
+        history.executescript("DROP VIEW v_causes; DROP TABLE steps; PRAGMA user_version = 6")
+        older = has(call(0, "check", "steps.db"), "decided to abort", "~ partition")
+        check(reason not in older, older)
 
 
 def test_steps_change_no_digest_and_the_level_ops_has_none():

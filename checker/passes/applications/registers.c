@@ -91,6 +91,7 @@ static void end_reading(struct registers *registers, const struct observation_ro
                             "knows that version %" PRId64 " has been written", reading->version);
         finding_observation(report->finding, row, "has read version %" PRId64 "; it asked at %s",
                             row->read_done.version, finding_instant(report->finding, reading->began_ns));
+        finding_mark_last(report->finding, PART_OUTDATED);
         finding_allowed(report->finding, "version %" PRId64 " or later", reading->version);
     }
 }

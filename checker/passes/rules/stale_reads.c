@@ -170,6 +170,7 @@ void pass_stale_reads(struct history *history)
             finding_operation(report->finding, stale->write);
             finding_operation(report->finding, stale->read);
             finding_blame(report->finding, "from a state before the write");
+            finding_mark_last(report->finding, PART_OUTDATED);
         }
     }
 }

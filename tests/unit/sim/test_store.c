@@ -138,7 +138,7 @@ static void add_message(struct record *record, struct random *random, bool deliv
                               record_next_seq(record),
                               0,
                               record_text(record, (struct bytes){octets, 3}),
-                              record_string(record, delivered ? "{\"term\":2}" : NULL)};
+                              .fields = record_string(record, delivered ? "{\"term\":2}" : NULL)};
     row.delivered_seq = delivered ? record_next_seq(record) : 0;
     g_array_append_val(record->messages, row);
 }
