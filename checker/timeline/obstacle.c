@@ -603,7 +603,7 @@ static bool lacks_leader(const struct scene *scene)
         say_one(scene, "the leader ", leader, " had stepped down (");
         say(scene, step_down_reason_name((enum step_down_reason)timeline->leader_resignation->stepped_down.reason));
         say(scene, ")");
-        return found_election(scene, "the next election had not ended");
+        return found_election(scene, "no new leader was established yet");
     }
     return lacks_followers(scene, leader);
 }

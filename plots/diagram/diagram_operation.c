@@ -202,7 +202,7 @@ char *diagram_describe_event(const struct record *record, const struct event_row
     const char *name = event_type_name(event->type);
     struct bytes path = record_octets(record, event->path);
     if (event->type == EVENT_NONE) { /* the wire tap's note, which no server sent */
-        return path.length <= 0 ? g_strdup("has forgotten its watches")
+        return path.length <= 0 ? g_strdup("turns out to have forgotten its watches")
                                 : g_strdup_printf("may or may not watch %.*s", path.length, (const char *)path.data);
     }
     return g_strdup_printf("event %s %.*s", name == NULL ? "?" : name, MAX(path.length, 0), (const char *)path.data);

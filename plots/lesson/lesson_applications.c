@@ -236,7 +236,7 @@ static void tell_said(const struct telling *telling, const struct observation_ro
                                                       : WEIGHT_USUAL);
     step.weight = is_state && (int32_t)said->type < states.first + states.count - 1 ? WEIGHT_USUAL : step.weight;
     if (timeout_ns >= 0) {
-        propose(builder, step, "A timer of " WHO " expires after %s, so " IT " %s.",
+        propose(builder, step, "A timer of " WHO " fires %s after it was armed, so " IT " %s.",
                 words_of_duration(builder, timeout_ns), deed);
     } else if (heard != NULL && !telling->nodes[said->node].has_session) {
         propose(builder, step, WHO " get" S " “%s” from %s, so " IT " %s.",

@@ -102,6 +102,11 @@ static bool hits_way(const struct story *story, const struct fault_row *fault, c
            is_between(story->record, fault, row->from, row->to);
 }
 
+static bool cuts_way(const struct story *story, const struct fault_row *fault, const struct diagram_row *row)
+{
+    return fault_is(fault->kind, FAULT_CLASS_CUT) && hits_way(story, fault, row);
+}
+
 /* It cuts the row's node off from a drawn node of its own kind. */
 static bool cuts_off(const struct story *story, const struct fault_row *fault, const struct diagram_row *row)
 {
@@ -186,7 +191,8 @@ static void find_touches(const struct story *story, const struct diagram_row *ro
     if (lost != NULL) {
         add_touch(story, touches, row, among_faults(story, fault_that_lost(story->record, lost)), rank + 1);
     } else if (row->kind == DIAGRAM_NOTE ? row->to >= 0 : row->is_lost || row->is_late) {
-        add_touch(story, touches, row, in_force(story, hits_way, row), rank + 1);
+        const struct fault_row *cut = in_force(story, cuts_way, row); /* the other kinds may be waiting still */
+        add_touch(story, touches, row, cut != NULL ? cut : in_force(story, hits_way, row), rank + 1);
     }
     add_touch(story, touches, row, in_force(story, cuts_off, row), rank - 1);
     add_touch(story, touches, row, in_force(story, hits_machine, row), rank - 1);

@@ -205,7 +205,7 @@ void remedy_add(GString *out, const struct finding *finding, const struct diagno
         add_known_bugs(out, finding->record);
     } else if (diagnosis != NULL && !flaws_are_off(&diagnosis->blamed) &&
                add_flaws(out, finding->record, &diagnosis->blamed)) {
-        g_string_append(out, NOT_TESTED);
+        g_string_append(out, "No rerun with other seeds has tested this remedy.\n");
     }
     const struct remedy *remedy = diagnosis == NULL ? NULL : diagnosis->remedy;
     if (remedy != NULL && flaws_are_off(&remedy->change.removed_flaws)) {

@@ -94,7 +94,9 @@ static struct diagnosis *diagnose(const struct regression_order *run, const stru
     if (is_text && diagnosis_will_rerun(&order)) {
         g_autoptr(GString) lines = g_string_new(NULL);
         report->announced = order.harm;
-        report->tells_harm_first = !diagnosis_may_shrink(&order) && run->record->run.digest != 0;
+        /* Why sites disagree is told from their steps, which only the rerun records. */
+        report->tells_harm_first = !diagnosis_may_shrink(&order) && run->record->run.digest != 0 &&
+                                   violation_of(run->record, guarantee_info(GUARANTEE_AC_AGREEMENT)->name) == NULL;
         report_first_lines(lines, report);
         ci_disarm(output->ci, lines);
         command_print_as(FORMAT_TEXT, lines->str);

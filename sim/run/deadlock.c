@@ -80,10 +80,17 @@ void deadlock_check(const struct scenario *scenario, const struct ensemble *ense
     }
 }
 
-/* Nothing happens after it, so its row is the last, and no other row depends on it. */
+/* Nothing happens after it, so its row is the last.  Only the messages that were under way to the program name it. */
 void deadlock_withdraw(struct record *record)
 {
     ensure(record->faults->len > 0 && fault_is_exit(record_fault_at(record, record->faults->len - 1), EXIT_BROKEN));
+    for (guint i = 0; i < record->messages->len; i++) {
+        struct message_row *message = &g_array_index(record->messages, struct message_row, i);
+        if (message->fault == record->faults->len) {
+            message->fault = 0;
+            message->is_lost = false;
+        }
+    }
     g_array_set_size(record->faults, record->faults->len - 1);
 }
 

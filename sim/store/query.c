@@ -276,7 +276,8 @@ const struct query *query_prepare(const char *text, GError **error)
 
 bool query_reads_messages(const struct query *query)
 {
-    return (query->tables & (bit_of("messages") | bit_of("disk_operations") | bit_of("variables"))) != 0;
+    return (query->tables & (bit_of("messages") | bit_of("steps") | bit_of("disk_operations") | bit_of("variables"))) !=
+           0;
 }
 
 bool query_reads_fields(const struct query *query)

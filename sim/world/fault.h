@@ -216,6 +216,10 @@ struct fault {
     int64_t value;
 };
 
+/* Whether the fault concerns what one node sends to the other.  Without a second set of nodes it concerns all ways of the
+ * first, and without either all ways. */
+bool fault_is_on_way(const struct record *record, const struct fault_row *fault, int32_t from, int32_t to);
+
 /* Whether the process of a node is over with it: what only the process knew is gone, and it believes and holds nothing any more. */
 static inline bool fault_ends_process(int32_t kind)
 {

@@ -1,14 +1,15 @@
 #include "sim/world/losses.h"
 
-#include "sim/record/node_ranges.h"
 #include "sim/world/datagram.h"
 #include "sim/world/fault.h"
+#include "sim/world/step_recorder.h"
 
 /* What the world knows of a message at the instant of its loss. */
 struct lost_message {
     guint message;
     int64_t time_ns;
-    bool is_cut, is_unreliable, is_datagram;
+    bool is_cut, is_blocked; /* by anything, and by a partition of some kind */
+    bool is_unreliable, is_datagram;
     bool has_no_receiver; /* it is down, or has lost power since the connection was opened */
 };
 
@@ -17,47 +18,61 @@ GArray *losses_new(void)
     return g_array_new(FALSE, FALSE, sizeof(struct lost_message));
 }
 
-/* A fault without a second set of nodes concerns all ways of the first, and one without either concerns all. */
-static bool is_on_way(const struct record *record, const struct fault_row *fault, const struct message_row *message)
+/* Of the cuts since the way was last healed, the first one counts.  Returns its id. */
+static guint find_cut(const struct record *record, const struct lost_message *loss)
 {
-    const bool from = node_ranges_have(record, fault->a, message->from),
-               to = node_ranges_have(record, fault->a, message->to);
-    if (node_ranges_next(record, fault->b, 0) < 0) {
-        return from || to || node_ranges_next(record, fault->a, 0) < 0;
+    const struct message_row *message = record_message_at(record, loss->message);
+    guint found = 0;
+    for (guint id = record->faults->len; id > 0; id--) {
+        const struct fault_row *fault = record_fault_at(record, id - 1);
+        const bool is_of_kind =
+            fault->kind == FAULT_BLOCK_PORT ? !loss->is_blocked && fault->value == message->channel
+            : fault->kind == FAULT_BLACKHOLE
+                ? !loss->is_blocked
+                : loss->is_blocked && (fault_info((enum fault_kind)fault->kind)->links & LINK_BLOCKED) != 0;
+        if ((is_of_kind || fault->kind == FAULT_HEAL) && fault_is_on_way(record, fault, message->from, message->to)) {
+            if (fault->is_end) {
+                break;
+            }
+            found = id;
+        }
     }
-    return (from && node_ranges_have(record, fault->b, message->to)) ||
-           (to && node_ranges_have(record, fault->b, message->from) && fault->kind != FAULT_ONE_WAY);
+    return found;
 }
 
 static bool explains(const struct record *record, const struct fault_row *fault, const struct lost_message *loss)
 {
     const struct message_row *message = record_message_at(record, loss->message);
     const bool is_now = fault->time_ns == loss->time_ns;
-    if (fault->is_end || fault_is(fault->kind, FAULT_ONLY_DELAYS)) {
-        return false;
+    if (fault_ends_process(fault->kind)) {
+        return fault->node == message->to ? loss->has_no_receiver || is_now
+                                          : fault->node == message->from && is_now && !loss->is_datagram;
     }
-    if (fault_is(fault->kind, FAULT_CLASS_STOP)) {
-        return !loss->is_cut &&
-               (fault->node == message->to ? loss->has_no_receiver || is_now
-                                           : fault->node == message->from && is_now && !loss->is_datagram);
-    }
-    if (loss->is_cut || loss->has_no_receiver) {
-        return loss->is_cut && fault_is(fault->kind, FAULT_CLASS_CUT) && is_on_way(record, fault, message);
-    }
+    const bool is_of_rate =
+        fault->kind == FAULT_FLAKY || fault->kind == (loss->is_datagram ? FAULT_LOSS : FAULT_TORN_BATCH);
     const bool may =
-        (is_now && fault_is(fault->kind, FAULT_CLASS_TRAFFIC | FAULT_OF_CLIENTS)) ||
-        (loss->is_unreliable && (fault->kind == FAULT_LOSS || fault->kind == FAULT_FLAKY)) ||
+        (is_now && fault_breaks_connections(fault->kind)) || (loss->is_unreliable && is_of_rate) ||
         (loss->is_datagram && (fault->kind == FAULT_DATAGRAMS || fault_is(fault->kind, FAULT_HITS_DATAGRAM)));
-    return may && is_on_way(record, fault, message);
+    return may && !fault->is_end && !loss->has_no_receiver &&
+           fault_is_on_way(record, fault, message->from, message->to);
+}
+
+static guint find_other_fault(const struct record *record, const struct lost_message *loss)
+{
+    const bool may_be_earlier = loss->has_no_receiver || loss->is_unreliable || loss->is_datagram;
+    for (guint id = record->faults->len;
+         id > 0 && (may_be_earlier || record_fault_at(record, id - 1)->time_ns == loss->time_ns); id--) {
+        if (explains(record, record_fault_at(record, id - 1), loss)) {
+            return id;
+        }
+    }
+    return 0;
 }
 
 static void name_fault(struct record *record, const struct lost_message *loss)
 {
-    guint id = record->faults->len;
-    while (id > 0 && !explains(record, record_fault_at(record, id - 1), loss)) {
-        id--;
-    }
-    g_array_index(record->messages, struct message_row, loss->message).fault = id;
+    g_array_index(record->messages, struct message_row, loss->message).fault =
+        loss->is_cut ? find_cut(record, loss) : find_other_fault(record, loss);
 }
 
 static void add_loss(struct world *world, uint32_t link, guint message)
@@ -70,7 +85,9 @@ static void add_loss(struct world *world, uint32_t link, guint message)
         message,
         (int64_t)world->now,
         .is_cut = path_passage(path, of->serial == 0 ? NULL : of) == PASSAGE_DROPPED,
-        .is_unreliable = is_datagram(of) ? path->loss_ppm > 0 : path->reset_ppm > 0 || path->torn_ppm > 0,
+        .is_unreliable = is_datagram(of) ? path->loss_ppm > 0 || path->reset_ppm > 0
+                                         : (path->reset_ppm > 0 || path->torn_ppm > 0) && !steps_is_open(world),
+        .is_blocked = path->blocked,
         .is_datagram = is_datagram(of),
         .has_no_receiver = world->nodes[row->to].life != LIFE_UP || of->ends[1 - link % 2].state == END_GONE};
     GArray *losses = world->losses;
@@ -115,7 +132,9 @@ void losses_note_fault(struct world *world)
             name_fault(world->record, loss);
         }
     }
-    for (uint32_t link = 0; link < 2 * world->network.count; link++) {
+    const bool changes_ways =
+        !fault_is(record_fault_at(world->record, world->record->faults->len - 1)->kind, FAULT_CLASS_TRAFFIC);
+    for (uint32_t link = 0; changes_ways && link < 2 * world->network.count; link++) {
         if (network_link(&world->network, link)->count > 0) {
             losses_note_path(world, link, 0);
         }

@@ -206,13 +206,16 @@ static void take_message(const struct world *world, struct step_row *step, uint3
 }
 
 /* A fault's row may come just before or just after what it does to a connection. */
-static uint32_t fault_of_closing(const struct world *world, const struct later *closing)
+static uint32_t fault_of_closing(const struct world *world, const struct later *closing, int32_t node)
 {
     const struct record *record = world->record;
     for (guint i = MIN(closing->faults + 1, record->faults->len); i > 0 && i >= closing->faults; i--) {
         const struct fault_row *fault = record_fault_at(record, i - 1);
-        if (fault->time_ns == (int64_t)closing->time &&
-            fault_is(fault->kind, FAULT_CLASS_STOP | FAULT_CLASS_TRAFFIC | FAULT_OF_CLIENTS)) {
+        const bool fits = fault_ends_process(fault->kind)
+                              ? fault->node == (int32_t)closing->sender
+                              : fault_breaks_connections(fault->kind) &&
+                                    fault_is_on_way(record, fault, (int32_t)closing->sender, node);
+        if (fits && fault->time_ns == (int64_t)closing->time) {
             return i;
         }
     }
@@ -239,7 +242,7 @@ static void take_connection(const struct world *world, struct step_row *step, en
                                               : has_arrived             ? "closed"
                                                                         : "timed out");
     step->cause = later.step;
-    step->fault = later.key != 0 && type == INPUT_DISCONNECTED ? fault_of_closing(world, &later) : 0;
+    step->fault = later.key != 0 && type == INPUT_DISCONNECTED ? fault_of_closing(world, &later, step->node) : 0;
 }
 
 static void take_timer(const struct world *world, struct step_row *step, const struct deadline *deadline)
@@ -355,6 +358,11 @@ void steps_end(struct world *world)
         step_at(world, world->steps->open)->last_seq = world->record->seq;
         world->steps->open = 0;
     }
+}
+
+bool steps_is_open(const struct world *world)
+{
+    return world->steps->open != 0;
 }
 
 void steps_note_arrival(struct world *world, guint message)

@@ -23,6 +23,9 @@ void steps_begin(struct world *world, uint32_t node, const struct input *input, 
 void steps_note_outputs(struct world *world, uint32_t node);
 void steps_end(struct world *world);
 
+/* Whether a step is going on.  A connection that ends then was closed by a node. */
+bool steps_is_open(const struct world *world);
+
 /* The message with that index arrives, for the present step or for the next one of this event. */
 void steps_note_arrival(struct world *world, guint message);
 

@@ -86,6 +86,20 @@ def test_the_walk_from_an_abort_to_its_partition():
         check(lost == [("A", None), ("B", "partition")], lost)
 
 
+def test_a_lost_message_names_the_cut_that_holds_it():
+    for faults, kinds in (
+            (["isolate server 1", "clog server 3 -> server 1 for 100ms"], {"isolate"}),
+            (["isolate server 1", "partition server 3 | server 1 for 100ms"], {"isolate"}),
+            (["partition server 1 | rest for 50ms", "isolate server 1"], {"isolate"}),
+            (["block-port 1 | 2 3 quorum", "block-port 1 | 2 3 election"], {"block-port"})):
+        with history_of(own("servers 3", "clients 2", "workload mixed", f"at 2s {faults[0]}", f"at 2100ms {faults[1]}",
+                            "run for 5s")) as history:
+            named = history.execute("SELECT DISTINCT lost_by, f.drawn_value = m.channel FROM v_messages JOIN messages m "
+                                    "USING (id) JOIN faults f ON f.id = m.fault").fetchall()
+            check({kind for kind, _ in named} == kinds, (faults, named))
+            check(kinds != {"block-port"} or all(is_its_port for _, is_its_port in named), named)
+
+
 def test_a_crash_closes_connections_and_a_restart_starts_the_node():
     with history_of(own("servers 3", "clients 1", "at 3s crash server 3 for 1s", "run for 8s")) as history:
         inputs = set(history.execute("SELECT input, name, fault FROM v_causes WHERE fault IS NOT NULL"))
@@ -101,6 +115,13 @@ def test_a_history_keeps_its_causes_and_an_older_one_opens_without():
         history.executescript("DROP VIEW v_causes; DROP TABLE steps; PRAGMA user_version = 6")
         older = has(call(0, "check", "steps.db"), "decided to abort", "~ partition")
         check(reason not in older, older)
+
+
+def test_a_rule_can_ask_for_steps():
+    (FOLDER / "quiet.sql").write_text("SELECT 'a timeout' FROM steps WHERE name = 'commit-timeout'", encoding="utf-8")
+    lines = ["atomic-commit 3pc coordinator=TM participants=A,B", "always query quiet.sql", "run for 10s"]
+    call(0, "run", own(*lines))
+    has(call(1, "run", own(*lines, "when TM sends precommit to A crash TM")), "a timeout")
 
 
 def test_steps_change_no_digest_and_the_level_ops_has_none():

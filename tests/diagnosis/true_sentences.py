@@ -17,7 +17,7 @@ def run(status, text):
 def test_sites_that_decide_by_their_own_timers():
     text = run(1, "atomic-commit 3pc coordinator=TM participants=A,B termination=timeouts; run for 10s; "
                "when TM sends precommit to A partition TM | B; when A receives precommit crash TM")
-    has(text, "decides alone when its timer fires", "B was not precommitted")
+    has(text, "B aborted when its timer fired, and was not precommitted then")
     check("one of them is precommitted" not in text, text)
 
 

@@ -127,6 +127,7 @@ def test_own_protocol(folder):
     check(Data(folder, "report", history, "-o").belief(0, EPOCH, 1_000_000) == "term 7", "without variables, the term that the new leader names")
 
     with sqlite3.connect(history) as database:
+        database.executescript("UPDATE steps SET fault = NULL; UPDATE messages SET fault = NULL")
         database.execute("DELETE FROM faults WHERE kind = (SELECT code FROM fault_kinds WHERE name = 'restart')")
     check(Data(folder, "report", history, "-o").belief(0, ROLE, 4_000_000) == "leader", "a node runs again without a restart, as in a schedule")
     with sqlite3.connect(history) as database:

@@ -35,8 +35,8 @@ fail 'at 2s lose-request app' 'time.sleep(3)' 'zk.create("/a")'
 expect_status 1 grep -q 'applies the setData' picture.txt
 
 fail 'at 2s reset app | servers' 'zk.create("/gate")' 'zk.Barrier("/gate").wait()'
-tells picture.txt 'app.py:6: ' 'exists /gate with a watch' reset 'loses its connection' 'has forgotten its watches' deadlock
-tells run.txt 'has forgotten its watches' 'MainThread has waited' 'app.py:6 in' 'kazoo/recipe/barrier.py'
+tells picture.txt 'app.py:6: ' 'exists /gate with a watch' reset 'loses its connection' 'to have forgotten its watches' deadlock
+tells run.txt 'to have forgotten its watches' 'MainThread has waited' 'app.py:6 in' 'kazoo/recipe/barrier.py'
 
 # A copy that stops writing is shown where it waits, and not at its last write.
 printf '%s\n' 'import os, time' 'from kazoo.client import KazooClient' 'zk = KazooClient(os.environ["ZKSIM_HOSTS"])' 'zk.start()' 'while True:' \

@@ -116,7 +116,7 @@ static void judge_suspect(struct replay *replay, const struct suspect *suspect, 
     if (until == 0) {
         finding_summary(report->finding, "A read shows data that the znode never had up to the zxid of the reply.");
     } else if (own) {
-        finding_summary(report->finding, "A read does not show an earlier write of its own session.");
+        finding_summary(report->finding, "A read shows a state from before an earlier write of its own session.");
         finding_operation(report->finding, write);
     } else {
         finding_summary(report->finding, "A read shows an older state than the zxid of its reply promises.");

@@ -207,7 +207,7 @@ static void judge_event(struct follower *follower, const struct watch *watch, co
     if (!may_be_hidden(follower, watch, &due) && report_violation(report, "late-event")) {
         finding_summary(report->finding, "A client saw a change before it got the event from its watch.");
         explain_due(follower, report->finding, watch, &due);
-        finding_seen(report->finding, "it arrived later");
+        finding_seen(report->finding, "the watch fired only later");
         finding_event(report->finding, event);
         finding_blame(report->finding, "comes too late");
     }
