@@ -119,7 +119,7 @@ def test_a_history_keeps_its_causes_and_an_older_one_opens_without():
 
 def test_a_rule_can_ask_for_steps():
     (FOLDER / "quiet.sql").write_text("SELECT 'a timeout' FROM steps WHERE name = 'commit-timeout'", encoding="utf-8")
-    lines = ["atomic-commit 3pc coordinator=TM participants=A,B", "always query quiet.sql", "run for 10s"]
+    lines = ["atomic-commit 3pc coordinator=TM participants=A,B", "always query quiet.sql finds nothing", "run for 10s"]
     call(0, "run", own(*lines))
     has(call(1, "run", own(*lines, "when TM sends precommit to A crash TM")), "a timeout")
 
