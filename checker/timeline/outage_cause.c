@@ -5,6 +5,7 @@
 #include "checker/finding.h"
 #include "checker/timeline/disconnection.h"
 #include "sim/record/queries.h"
+#include "sim/timing/setting.h"
 
 #define FLIGHT_NS (500 * (int64_t)NS_PER_MS)
 #define SHARE_TOLD 5 /* a cause is told if it accounts for a fifth of the outage */
@@ -14,6 +15,7 @@
 #define NO_WRITE "no client had a write under way"
 #define NO_REQUEST "no request was under way"
 #define CONNECTING "no waiting client had a connection"
+#define PAUSING "a client pauses before each attempt to connect"
 
 struct part {
     struct obstacle obstacle;
@@ -186,6 +188,19 @@ static bool is_explained(const struct tally_of_causes *tally, int64_t length_ns)
            (comes_and_goes && !tally->has_rival && tally->blocked_ns + tally->connecting_ns >= length_ns / 3);
 }
 
+/* The library pauses before each attempt to connect.  A longer time without a connection needs another cause. */
+static bool is_reconnecting(const struct tally_of_causes *tally, int64_t length_ns)
+{
+    bool is = tally->outage->has_ended && tally->connecting_ns >= length_ns / SHARE_TOLD &&
+              tally->blocked_ns + tally->connecting_ns > length_ns - length_ns / SHARE_TOLD;
+    for (guint i = 0; i < tally->phases->len; i++) {
+        const struct outage_phase *phase = &g_array_index(tally->phases, struct outage_phase, i);
+        is &= !g_str_equal(phase->text, CONNECTING) ||
+              phase->until_ns - phase->from_ns <= setting_info(SETTING_RECONNECT_PAUSE)->most;
+    }
+    return is;
+}
+
 static const struct part *main_part(const struct tally_of_causes *tally)
 {
     const struct part *longest = part_at(tally, 0);
@@ -210,13 +225,11 @@ static void tell_if_long(GString *text, const char *words, int64_t part_ns, int6
     }
 }
 
-static char *explain(const struct record *record, const struct tally_of_causes *tally, const struct part *longest,
+/* `cause` is the beginning if no obstacle explains the outage. */
+static char *explain(const struct tally_of_causes *tally, const struct part *longest, const char *cause,
                      int64_t length_ns)
 {
-    const struct period period = {tally->outage->from_ns, tally->outage->until_ns};
-    GString *text = g_string_new(longest != NULL                                        ? ""
-                                 : disconnection_long_frame(record, -1, period) != NULL ? TOO_LONG
-                                                                                        : UNEXPLAINED);
+    GString *text = g_string_new(cause);
     int64_t others_ns = 0;
     g_autoptr(GString) told = g_string_new(NULL);
     for (guint i = 0; longest != NULL && i < tally->parts->len; i++) {
@@ -259,13 +272,25 @@ struct outage_causes *outage_causes_new(const struct record *record, const struc
     }
     timeline_free(timeline);
     int64_t length_ns = outage->until_ns - outage->from_ns;
-    const struct part *longest = is_explained(&tally, length_ns) ? main_part(&tally) : NULL;
+    const bool reconnects = is_reconnecting(&tally, length_ns);
+    const bool is_blocked = is_explained(&tally, length_ns) || (reconnects && tally.blocked_ns >= tally.connecting_ns);
+    const struct part *longest = is_blocked ? main_part(&tally) : NULL;
+    const bool is_too_long =
+        !is_blocked && disconnection_long_frame(record, -1, (struct period){outage->from_ns, outage->until_ns}) != NULL;
+    char *explanation = explain(&tally, longest,
+                                is_blocked    ? ""
+                                : is_too_long ? TOO_LONG
+                                : reconnects  ? PAUSING
+                                              : UNEXPLAINED,
+                                length_ns);
     struct outage_causes *causes = g_new(struct outage_causes, 1);
     *causes = (struct outage_causes){
-        .name = longest == NULL ? "unexplained" : longest->obstacle.name,
+        .name = is_blocked                   ? longest->obstacle.name
+                : reconnects && !is_too_long ? "reconnecting"
+                                             : "unexplained",
         .nodes = longest == NULL ? g_array_new(FALSE, FALSE, sizeof(guint)) : g_array_ref(longest->obstacle.nodes),
         .is_disturbed = has_fault || tally.parts->len > 0,
-        .explanation = explain(record, &tally, longest, length_ns),
+        .explanation = explanation,
         .phases = tally.phases,
     };
     if (longest != NULL) {
