@@ -213,7 +213,7 @@ void reason_of_old_view(GString *out, const struct finding *finding)
 
 /* ---- atomic commit ---- */
 
-/* Tells of the first site of the evidence that has made this decision when its timer fired.  Returns whether there is one. */
+/* Tells of the first cited site that made this decision when its timer fired.  Returns whether there is one. */
 static bool add_timed_decision(GString *out, const struct finding *finding, bool is_commit)
 {
     const struct record *record = finding->record;

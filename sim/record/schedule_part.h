@@ -1,4 +1,4 @@
-/* schedule_part.h -- The values of OBSERVE_SCHEDULE_PART, in the replay of a plug-in or of a loop.  Histories store them. */
+/* schedule_part.h -- The values of OBSERVE_SCHEDULE_PART, in a replay.  Histories store them. */
 #ifndef SIM_RECORD_SCHEDULE_PART_H
 #define SIM_RECORD_SCHEDULE_PART_H
 

@@ -1,12 +1,12 @@
 /* steps.h -- Why a row of a record came about: the step of a node that made it, and that step's input.
  *
- * A record of the level `messages` has a row for each step.  It owns the rows whose seq lies in its range, and names the
- * step that brought its input about.  So "why did this happen?" is a walk backwards:
+ * A record of the level `messages` has a row for each step.  It owns the rows whose seq lies in its range, and names
+ * the step that brought its input about.  So "why did this happen?" is a walk backwards:
  *
  *     for (const struct step_row *step = step_that_made(record, seq); step != NULL; step = step_cause(record, step))
  *
- * A record of the level `ops`, a live one and an older history have no steps.  All these functions then return NULL, and
- * they also take NULL for a step.
+ * A record of the level `ops`, a live one and an older history have no steps.  All these functions then return NULL,
+ * and they also take NULL for a step.
  */
 #ifndef SIM_RECORD_STEPS_H
 #define SIM_RECORD_STEPS_H

@@ -1,7 +1,7 @@
 /* losses.h -- Records that a message is lost, and by which fault.
  *
- * Only a world with a step recorder calls these functions.  A fault's row may be added after its effects, so what was lost
- * at the same instant is looked at again then.
+ * Only a world with a step recorder calls these functions.  A fault's row may be added after its effects, so what
+ * was lost at the same instant is looked at again then.
  */
 #ifndef SIM_WORLD_LOSSES_H
 #define SIM_WORLD_LOSSES_H

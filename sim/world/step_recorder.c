@@ -5,7 +5,7 @@
 #include "sim/record/steps.h"
 #include "sim/world/fault.h"
 
-/* Each step compares all deadlines of its node.  With more, as of a leader with many sessions, their causes stay unknown. */
+/* Each step compares all deadlines of its node.  With more, their causes stay unknown. */
 #define DEADLINES_MAX 64U
 
 /* Steps and messages are named by their ids here, and 0 is none. */

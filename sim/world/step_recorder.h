@@ -1,7 +1,7 @@
 /* step_recorder.h -- Records each step of a node with its input and its cause (sim/record/steps.h).
  *
- * A world has a recorder only at the level `messages`, and calls these functions only then.  They change nothing but the
- * record, and give out no seq, so a run has the same digest and the same other rows without them.
+ * A world has a recorder only at the level `messages`, and calls these functions only then.  They change nothing
+ * but the record, and give out no seq, so a run has the same digest and the same other rows without them.
  */
 #ifndef SIM_WORLD_STEP_RECORDER_H
 #define SIM_WORLD_STEP_RECORDER_H

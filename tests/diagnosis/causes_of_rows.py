@@ -14,7 +14,8 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from harness import ZKSIM, check, run_tests, volume
 from programs import FOLDER, call, has
 
-SCENARIOS = ("chaos", "chaos-commit", "chaos-recipes", "protocols/raft", "protocols/paxos", "protocols/queue-lock", "programs/counter-fixed", "3pc-partition")
+SCENARIOS = ("chaos", "chaos-commit", "chaos-recipes", "protocols/raft", "protocols/paxos", "protocols/queue-lock",
+             "programs/counter-fixed", "3pc-partition")
 CONTRADICTIONS = {
     "steps overlap": "steps a JOIN steps b ON b.id = a.id + 1 WHERE b.after_seq < a.last_seq OR b.time_ns < a.time_ns",
     "a cause comes later": "steps WHERE cause >= id",
@@ -94,8 +95,8 @@ def test_a_lost_message_names_the_cut_that_holds_it():
             (["block-port 1 | 2 3 quorum", "block-port 1 | 2 3 election"], {"block-port"})):
         with history_of(own("servers 3", "clients 2", "workload mixed", f"at 2s {faults[0]}", f"at 2100ms {faults[1]}",
                             "run for 5s")) as history:
-            named = history.execute("SELECT DISTINCT lost_by, f.drawn_value = m.channel FROM v_messages JOIN messages m "
-                                    "USING (id) JOIN faults f ON f.id = m.fault").fetchall()
+            named = history.execute("SELECT DISTINCT lost_by, f.drawn_value = m.channel FROM v_messages "
+                                    "JOIN messages m USING (id) JOIN faults f ON f.id = m.fault").fetchall()
             check({kind for kind, _ in named} == kinds, (faults, named))
             check(kinds != {"block-port"} or all(is_its_port for _, is_its_port in named), named)
 

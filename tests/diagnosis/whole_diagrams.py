@@ -276,7 +276,8 @@ def test_the_phases_of_an_outage_do_not_repeat():
 
 
 def test_the_rule_of_a_commit_protocol():
-    for protocol, budget, words in ("2pc", "crashes", "In two-phase commit"), ("3pc", "partitions", "aborted when its timer fired"):
+    for protocol, budget, words in (("2pc", "crashes", "In two-phase commit"),
+                                    ("3pc", "partitions", "aborted when its timer fired")):
         (FOLDER / "case.scn").write_text(f"atomic-commit {protocol} coordinator=T participants=A,B\nrun for 10s\n")
         says(call(1, "explore", "case.scn", "-j1", f"--{budget}=1"), words)
 

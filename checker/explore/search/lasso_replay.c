@@ -43,8 +43,8 @@ static int64_t time_to_miss(const struct bound_rule *rule)
     return MIN(within_ns + (int64_t)NS_PER_SECOND, SCENARIO_TIME_NS_MAX);
 }
 
-/* Only a timed run records which nodes reach each other, so a plug-in's trap under lasting faults gets no loop.  Nor does
- * one of ZooKeeper: the graph leaves out the pings, and time has to show that they change nothing. */
+/* Only a timed run records which nodes reach each other, so a plug-in's trap under lasting faults gets no loop.
+ * Nor does one of ZooKeeper: the graph leaves out the pings, and time has to show that they change nothing. */
 static bool repeats_trap(const struct explorer *explorer, bool keeps_faults)
 {
     return explorer->monitors.plugins != 0 ? !keeps_faults : explorer->monitors.servers == 0;

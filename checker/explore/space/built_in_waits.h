@@ -1,7 +1,7 @@
 /* built_in_waits.h -- Who waits in a world of ZooKeeper or of an atomic commit, for its obligations (obligation.h).
  *
- * These protocols have no rules, so a guarantee opens the obligation: a site is in doubt, a lock that nobody holds has a
- * waiter, or a task has no worker.  GUARANTEE_RULES stands for a script's `await`.
+ * These protocols have no rules, so a guarantee opens the obligation: a site is in doubt, a lock that nobody holds
+ * has a waiter, or a task has no worker.  GUARANTEE_RULES stands for a script's `await`.
  */
 #ifndef CHECKER_EXPLORE_SPACE_BUILT_IN_WAITS_H
 #define CHECKER_EXPLORE_SPACE_BUILT_IN_WAITS_H

@@ -183,7 +183,7 @@ static char *find_repository(const struct guard *guard)
     return top != NULL ? top : git(NULL, "rev-parse", "--show-toplevel", NULL);
 }
 
-/* Returns the former place of a file or a folder that the copy lacks, if git knows of its rename, and otherwise NULL. */
+/* Returns the former place of a file or a folder that the copy lacks, or NULL if git knows of no rename. */
 static char *former_path(const struct guard_base *base, const char *lacked)
 {
     g_autofree char *lines = git(NULL, "-C", base->top, "-c", "core.quotePath=false", "diff-index", "--name-status",
