@@ -26,22 +26,14 @@ const struct znode_change *znode_taken_over(const struct effects *effects, int32
 /* Returns the path of the child that has gone last, or of the oldest one that is still there; NULL if there is none. */
 const char *znode_telling_child(const struct effects *effects, const char *parent, bool has_gone);
 
-/* Appends sentences, each after a space, on what has last happened to the znode, which `exists` in the end or not. */
-void znode_add_life(GString *out, const struct record *record, const struct znode_life *life, const char *path,
-                    bool exists);
-
-/* The same for the last create of it that began before that time, and did not succeed. */
-void znode_add_failed_create(GString *out, const struct record *record, const char *path, int64_t until_ns);
-
-/* The same for who ended the session; nothing if the record does not tell.  A former leader may expire it in vain,
- * so `applied_ns` says when the end took effect.  With 0, the first expiry counts. */
-void session_add_end(GString *out, const struct record *record, int64_t session, int64_t applied_ns);
-
 /* The path of an exploration stops anywhere, and its times mean nothing.  Returns NULL for a run. */
 const struct observation_row *path_mark(const struct record *record);
 
 /* Where a server first expired the session, or NULL. */
 const struct observation_row *session_expiry(const struct record *record, int64_t session);
+
+/* Its last expiry until then, or else the first. */
+const struct observation_row *session_expiry_until(const struct record *record, int64_t session, int64_t time_ns);
 
 /* Whether the client has certainly ended its session by itself in this row, and was not told by a server. */
 bool session_was_given_up(const struct record *record, const struct session_row *state);
@@ -59,10 +51,6 @@ bool session_is_replaced(const struct record *record, int64_t session, int32_t c
 const struct operation_row *last_answer_of(const struct record *record, int32_t client, int64_t time_ns);
 /* The same without a library's housekeeping (standing.h). */
 const struct operation_row *last_own_answer_of(const struct record *record, int32_t client, int64_t time_ns);
-
-/* Adds a line on the first setData without a version that overwrote what another client had written since its own
- * client's read.  It also cites the three calls. */
-void znode_cite_lost_update(struct finding *finding, const char *path, int64_t until_ns);
 
 /* The last OBSERVE_TURNED_AWAY of this client in the range, or NULL. */
 const struct observation_row *last_refusal(const struct record *record, int32_t client, struct row_range range);

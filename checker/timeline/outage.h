@@ -1,4 +1,4 @@
-/* outage.h -- The longest time in which clients asked and nobody was answered, and why.
+/* outage.h -- The longest time in which clients asked and nobody was answered.
  *
  * A client asks from its application's call until the answer or the loss, also while it has no connection.  A short pause between two
  * lost requests does not end an outage.  Of a protocol of one's own, its users' requests count, not what its nodes ask of ZooKeeper.
@@ -10,8 +10,9 @@
 #include "sim/record/record.h"
 #include "sim/syntax/expected.h"
 
-#define OUTAGE_RETRY_NS INT64_C(250000000) /* who asks again so soon after a loss has never stopped asking */
-#define OUTAGE_LONG_NS INT64_C(1000000000) /* a shorter wait may just be due to a slow network */
+#define OUTAGE_RETRY_NS INT64_C(250000000)   /* who asks again so soon after a loss has never stopped asking */
+#define OUTAGE_NOTICED_NS INT64_C(100000000) /* a shorter wait is no outage; without a fault it has to be long */
+#define OUTAGE_LONG_NS INT64_C(1000000000)   /* a shorter wait may just be due to a slow network */
 
 /* A time in which a client asked. */
 struct client_wait {
@@ -36,15 +37,24 @@ struct outage {
     GArray *long_ones; /* if not NULL, it gets a struct downtime for each outage of OUTAGE_LONG_NS or more */
 };
 
-/* "longest outage: ...", as one line without a newline, in a new string. */
-char *outage_text(const struct record *record);
+/* Who asked and when, and when somebody was answered. */
+struct demand {
+    const struct record *record;
+    bool is_of_writes;
+    struct period period;
+    bool is_of_users;
+    GArray *waits;   /* struct client_wait, by from_ns */
+    GArray *answers; /* int64_t, ascending */
+};
 
-/* The same, but without the causes if the outage lies within `told`, whose causes the reader has.  The length is
- * the longest of outage_lengths(). */
-char *outage_text_beside(const struct record *record, struct period told, int64_t *length_ns);
+void demand_init(struct demand *demand, const struct record *record, bool is_of_writes, struct period period);
+void demand_clear(struct demand *demand);
 
-/* "writes stopped for ...", in the same form; NULL if they did not.  The length is outage_of_writes_ns(). */
-char *outage_of_writes_text(const struct record *record, int64_t *length_ns);
+/* Fills the times of its longest wait.  `longest` begins without a length. */
+void demand_longest_outage(const struct demand *demand, struct outage *longest);
+
+/* Its length, or 0 if that is below OUTAGE_NOTICED_NS. */
+int64_t outage_noticed_ns(const struct outage *outage);
 
 /* Fills the times of the longest wait within the period, however short it is.  False if nobody waited then. */
 bool outage_within(const struct record *record, bool is_of_writes, struct period period, struct outage *outage);
@@ -62,16 +72,10 @@ bool outage_is_noticed(const struct record *record, int64_t length_ns);
 /* Its times alone, however short it is; both 0 if nobody waited. */
 void outage_times(const struct record *record, int64_t *from_ns, int64_t *until_ns);
 
-/* How long the outage of outage_text() is, and how long all waits of 100 ms or more are together. */
-void outage_lengths(const struct record *record, int64_t *longest_ns, int64_t *total_ns);
-
 /* The longest outage if only writes and their answers count; 0 if it is shorter than 100 ms. */
 int64_t outage_of_writes_ns(const struct record *record);
 
 /* Whether the operation is a write that succeeded. */
 bool outage_is_ended_by_write(const struct operation_row *row);
-
-/* The member "longest_outage". */
-void outage_json(GString *out, const struct record *record);
 
 #endif

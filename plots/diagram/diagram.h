@@ -207,20 +207,6 @@ char *diagram_name_write(const struct record *record, const struct operation_row
 /* "event NodeDeleted /x", in a new string. */
 char *diagram_describe_event(const struct record *record, const struct event_row *event);
 
-/* A request to an own protocol, and its answer: `write 5`, and `5`, `nothing`, `ok` or `refused`. */
-char *diagram_describe_own_request(const struct record *record, const struct operation_row *request);
-char *diagram_describe_own_answer(const struct record *record, const struct operation_row *request);
-
-/* Of a long answer this keeps the places that have the value, or else the end. */
-char *diagram_describe_own_answer_about(const struct record *record, const struct operation_row *request,
-                                        const char *value);
-
-/* The first place from `from` on where the text has the value, and not as a part of a longer word; or NULL. */
-const char *diagram_find_value(const char *text, const char *from, const char *value);
-
-/* Whether such a request only asks for a value, as far as its name tells. */
-bool diagram_is_own_read(const struct record *record, const struct operation_row *request);
-
 /* What a message of that name does in its protocol: "ask", "answer", "propose", "agree", "decide" or "synchronise". */
 const char *diagram_class_of(const char *name, bool from_server);
 

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "checker/drivers/runs/choice.h"
+#include "checker/explanations/own_requests.h"
 #include "checker/history/history.h"
 #include "plots/diagram/diagram.h"
 #include "plots/diagram/mishaps.h"
@@ -227,7 +228,7 @@ static void pick_answer(struct picker *picker, const struct operation_row *opera
     const struct record *record = picker->record;
     g_autofree char *name = record_word(record, WORD_OPERATION, operation->opcode);
     g_autofree char *path = record_copy(record, operation->path);
-    g_autofree char *answer = operation_is_users(operation) ? diagram_describe_own_answer(record, operation)
+    g_autofree char *answer = operation_is_users(operation) ? own_answer_text(record, operation)
                                                             : diagram_describe_whole_reply(record, operation);
     g_autofree char *label = g_strdup_printf("%s%s%s: %s", name, *path == '\0' ? "" : " ", path, answer);
     if (operation->server < 0 || operation->server == operation->client) {
@@ -247,7 +248,7 @@ static void pick_operation(struct picker *picker, const struct operation_row *op
     }
     if (is_in_window(picker, operation->invoked_ns)) {
         g_autofree char *label = operation_is_users(operation)
-                                     ? diagram_describe_own_request(picker->record, operation)
+                                     ? own_request_text(picker->record, operation)
                                      : diagram_describe_whole_request(picker->record, operation);
         add_note(picker, operation->invoked_ns, operation->invoked_seq, operation->client, label);
     }

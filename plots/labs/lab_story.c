@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "checker/drivers/shrink/signature.h"
+#include "checker/explanations/findings/summary.h"
 #include "checker/guarantee.h"
 #include "plots/diagram/diagram.h"
-#include "plots/diagram/summary.h"
 #include "plots/page/page.h"
 #include "plots/slide/slide.h"
 #include "plots/story/diagnosis_text.h"

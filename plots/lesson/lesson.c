@@ -1,8 +1,8 @@
 /* Makes the steps of a lesson from what its topics propose. */
 #include <string.h>
 
+#include "checker/explanations/findings/summary.h"
 #include "checker/subjects/fences.h"
-#include "plots/diagram/summary.h"
 #include "plots/lesson/lesson_builder.h"
 #include "protocol/base/hash.h"
 #include "protocol/flaw.h"

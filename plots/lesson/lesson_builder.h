@@ -2,9 +2,9 @@
 #ifndef PLOTS_LESSON_LESSON_BUILDER_H
 #define PLOTS_LESSON_LESSON_BUILDER_H
 
+#include "checker/explanations/outage_cause.h"
 #include "checker/finding.h"
 #include "checker/subjects/effects.h"
-#include "checker/timeline/outage_cause.h"
 #include "checker/timeline/timeline.h"
 #include "plots/lesson/lesson.h"
 

@@ -1,8 +1,8 @@
 /* What happened to the users, in a few words. */
+#include "checker/explanations/findings/summary.h"
+#include "checker/explanations/outage_text.h"
 #include "checker/history/history.h"
 #include "checker/timeline/downtime.h"
-#include "checker/timeline/outage_cause.h"
-#include "plots/diagram/summary.h"
 #include "plots/lesson/lesson_builder.h"
 #include "protocol/commit/commit.h"
 #include "sim/record/final_read.h"

@@ -1,11 +1,12 @@
 /* The steps of single requests: a user's added ones, those of short scripts, and those that show a violation. */
 #include <string.h>
 
+#include "checker/explanations/outage_text.h"
+#include "checker/explanations/own_requests.h"
 #include "checker/history/history.h"
 #include "checker/history/requests.h"
 #include "checker/passes/rules/stale_reads.h"
 #include "checker/subjects/lives.h"
-#include "checker/timeline/outage_cause.h"
 #include "plots/diagram/diagram.h"
 #include "plots/lesson/lesson_builder.h"
 #include "protocol/wire/op.h"
@@ -48,7 +49,7 @@ static const char *words_of_request(const struct told_request *request)
     struct lesson_builder *builder = request->builder;
     const struct operation_row *call = request->call;
     if (operation_is_users(call)) {
-        return words_of(builder, "“%s”", words_taken(builder, diagram_describe_own_request(builder->record, call)));
+        return words_of(builder, "“%s”", words_taken(builder, own_request_text(builder->record, call)));
     }
     return opcode_is_update(call->opcode) ? words_of(builder, "“%s”%s", words_of_write(builder, call),
                                                      operation_is_ephemeral(call) ? " (ephemeral)" : "")
@@ -267,7 +268,7 @@ static void tell_answer(const struct told_request *request)
     bool is_refused = call->outcome == OUTCOME_FAILED && (opcode_is_update(call->opcode) || call->error != ZNONODE);
     if (operation_is_users(call)) {
         propose(builder, at_answer(request), "%s" WHO " get" S " the answer to %s: %s.", late, request->what,
-                words_taken(builder, diagram_describe_own_answer(builder->record, call)));
+                words_taken(builder, own_answer_text(builder->record, call)));
     } else if (is_refused) {
         propose(builder, at_answer(request), "%s refuses %s of " WHO ": %s.", request->server, request->what,
                 call->error == ZNONODE

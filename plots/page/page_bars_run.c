@@ -1,6 +1,7 @@
 /* The operations of a run as bars: those of ZooKeeper's clients, and the requests of an own protocol's users. */
 #include <string.h>
 
+#include "checker/explanations/own_requests.h"
 #include "checker/history/explain.h"
 #include "checker/history/history.h"
 #include "plots/diagram/diagram.h"
@@ -47,7 +48,7 @@ static void add_request(GString *words, const struct record *record, uint32_t in
 {
     const struct operation_row *row = record_operation_at(record, index);
     if (operation_is_users(row)) {
-        g_autofree char *request = diagram_describe_own_request(record, row);
+        g_autofree char *request = own_request_text(record, row);
         g_string_append(words, request);
         return;
     }
@@ -68,7 +69,7 @@ static void add_request(GString *words, const struct record *record, uint32_t in
 static void add_answer(GString *words, const struct record *record, const struct operation_row *row)
 {
     if (operation_is_users(row)) {
-        g_autofree char *answer = diagram_describe_own_answer(record, row);
+        g_autofree char *answer = own_answer_text(record, row);
         g_string_append(words, answer);
     } else {
         g_autoptr(GString) result = g_string_new(NULL);

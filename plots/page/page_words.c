@@ -5,6 +5,7 @@
 #include "checker/drivers/runs/own_protocol.h"
 #include "checker/drivers/runs/recorded.h"
 #include "checker/drivers/runs/scenario_files.h"
+#include "checker/explanations/outage_text.h"
 #include "checker/finding.h"
 #include "checker/timeline/downtime.h"
 #include "checker/timeline/outage.h"

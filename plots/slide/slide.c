@@ -1,9 +1,9 @@
 /* How a guarantee broke, in a few rows: the evidence of its finding, and what that depends on (slide_story.h). */
 #include "plots/slide/slide.h"
+#include "checker/explanations/findings/summary.h"
 #include "checker/timeline/restarts.h"
 #include "plots/diagram/happenings.h"
 #include "plots/diagram/mishaps.h"
-#include "plots/diagram/summary.h"
 #include "plots/slide/slide_story.h"
 
 #define ROWS_MAX 24U

@@ -3,11 +3,11 @@
  */
 #include <inttypes.h>
 
+#include "checker/explanations/findings/summary.h"
 #include "checker/passes/rules/expectations.h"
 #include "checker/passes/rules/stale_reads.h"
 #include "checker/subjects/copies.h"
 #include "checker/subjects/lives.h"
-#include "plots/diagram/summary.h"
 #include "plots/slide/slide_story.h"
 #include "protocol/node.h"
 #include "protocol/wire/op.h"

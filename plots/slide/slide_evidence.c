@@ -1,7 +1,8 @@
 /* A finding's evidence as the first rows of its slide. */
 #include <string.h>
 
-#include "plots/diagram/summary.h"
+#include "checker/explanations/findings/summary.h"
+#include "checker/explanations/own_requests.h"
 #include "plots/slide/slide_story.h"
 #include "protocol/node.h"
 #include "sim/world/fault.h"
@@ -132,8 +133,8 @@ static void read_request(struct story *story, GArray *notes, const struct operat
         return;
     }
     int64_t until_ns = is_answered ? request->returned_ns : deadline_of(story, request);
-    g_autofree char *asked = diagram_describe_own_request(story->record, request);
-    g_autofree char *answer = diagram_describe_own_answer(story->record, request);
+    g_autofree char *asked = own_request_text(story->record, request);
+    g_autofree char *answer = own_answer_text(story->record, request);
     g_autofree char *label = g_strdup_printf("%s: %s after %.3f s", asked, is_answered ? answer : "no answer",
                                              diagram_seconds(until_ns - request->invoked_ns));
     story_note(story, (struct story_point){request->client, request->invoked_ns, request->invoked_seq}, RANK_EVIDENCE,

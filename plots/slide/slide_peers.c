@@ -1,6 +1,7 @@
 /* What a site or a plug-in depends on: the messages that it got or missed, the values that it read, and who led. */
 #include <string.h>
 
+#include "checker/explanations/own_requests.h"
 #include "checker/history/history.h"
 #include "plots/diagram/mishaps.h"
 #include "plots/slide/slide_story.h"
@@ -231,14 +232,14 @@ static char *cited_value(const struct story *story, const struct operation_row *
 
 void story_keep_request(struct story *story, const struct operation_row *request, int rank)
 {
-    g_autofree char *asked = diagram_describe_own_request(story->record, request);
+    g_autofree char *asked = own_request_text(story->record, request);
     if (request->returned_ns == RECORD_NEVER) {
         story_note(story, (struct story_point){request->client, request->invoked_ns, request->invoked_seq}, rank,
                    "%s -> no answer", asked);
         return;
     }
     g_autofree char *value = cited_value(story, request);
-    g_autofree char *answer = diagram_describe_own_answer_about(story->record, request, value);
+    g_autofree char *answer = own_answer_text_about(story->record, request, value);
     g_autofree char *result = g_strdup_printf("%s -> %s", asked, answer);
     const struct message_row *sent, *reply = find_reply(story, request, &sent);
     if (reply == NULL) {
@@ -260,7 +261,7 @@ static const struct operation_row *last_update(const struct story *story, const 
         if (operation_is_users(row) && row->outcome == OUTCOME_OK && row->returned_seq < request->invoked_seq &&
             (request->path.length <= 0 || story_same_text(story, row->path, request->path) ||
              story_same_text(story, row->data, request->path)) &&
-            !diagram_is_own_read(story->record, row)) {
+            !own_request_is_read(story->record, row)) {
             return row;
         }
     }
@@ -285,7 +286,7 @@ void story_visit_request(struct story *story, const void *row, int rank)
     }
     /* A finding with several requests cites the updates that matter. */
     bool is_alone = story->finding->evidence->len == 1 && rank == RANK_EVIDENCE;
-    if (diagram_is_own_read(story->record, request)
+    if (own_request_is_read(story->record, request)
             ? is_alone || rank < RANK_EVIDENCE
             : is_alone && finding_line_at(story->finding, 0)->role != LINE_SUMMARY) {
         story_reach(story, story_visit_request, last_update(story, request), MIN(rank, RANK_LINK));
@@ -297,7 +298,7 @@ bool story_follow_value(struct story *story, const struct operation_row *update)
     g_autofree char *value = record_copy(story->record, update->data);
     const char *sentence = finding_headline(story->finding);
     const struct message_row *carrier = NULL;
-    if (update->outcome != OUTCOME_OK || diagram_find_value(sentence, sentence, value) == NULL) {
+    if (update->outcome != OUTCOME_OK || own_text_find_value(sentence, sentence, value) == NULL) {
         return false;
     }
     for (guint i = first_message_from(story->record, update->invoked_ns); i < story->record->messages->len; i++) {
@@ -310,7 +311,7 @@ bool story_follow_value(struct story *story, const struct operation_row *update)
             continue;
         }
         g_autofree char *fields = record_copy(story->record, message->fields);
-        if (diagram_find_value(fields, fields, value) != NULL) {
+        if (own_text_find_value(fields, fields, value) != NULL) {
             carrier = is_own ? message : carrier;
         } else if (!is_own) {
             story->until_ns = MAX(story->until_ns, message->sent_ns);

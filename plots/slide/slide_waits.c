@@ -1,4 +1,5 @@
 /* Who waits for whom in a deadlock: what each node has asked for, and how the awaited node came to hold it. */
+#include "checker/explanations/own_requests.h"
 #include "checker/passes/rules/waiters.h"
 #include "plots/slide/slide_story.h"
 
@@ -14,7 +15,7 @@ static void add_peer(struct story *story, const struct finding_waiter *waiter)
 {
     const struct operation_row *request = waiter->request;
     if (request != NULL) {
-        g_autofree char *asked = diagram_describe_own_request(story->record, request);
+        g_autofree char *asked = own_request_text(story->record, request);
         story_note(story, (struct story_point){waiter->node, request->invoked_ns, request->invoked_seq}, RANK_EVIDENCE,
                    "%s", asked);
     }

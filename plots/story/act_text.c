@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "checker/explanations/own_requests.h"
 #include "plots/diagram/diagram.h"
 #include "protocol/vocabulary.h"
 #include "protocol/wire/op.h"
@@ -84,7 +85,7 @@ static char *describe_result(const struct record *record, guint index)
 {
     const struct operation_row *row = &g_array_index(record->operations, struct operation_row, index);
     if (row->opcode >= OBSERVE_PLUGIN_FIRST) {
-        return diagram_describe_own_answer(record, row);
+        return own_answer_text(record, row);
     }
     g_autofree char *reply = diagram_describe_whole_reply(record, row);
     GString *text = g_string_new(reply);
@@ -98,7 +99,7 @@ static char *describe_result(const struct record *record, guint index)
 static char *describe_operation(const struct record *record, guint index, bool is_answered)
 {
     const struct operation_row *row = &g_array_index(record->operations, struct operation_row, index);
-    g_autofree char *request = row->opcode >= OBSERVE_PLUGIN_FIRST ? diagram_describe_own_request(record, row)
+    g_autofree char *request = row->opcode >= OBSERVE_PLUGIN_FIRST ? own_request_text(record, row)
                                                                    : diagram_describe_whole_request(record, row);
     g_autofree char *reply = is_answered ? describe_result(record, index) : NULL;
     return reply == NULL ? g_strconcat("asks ", request, NULL) : g_strconcat(request, ": ", reply, NULL);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "checker/explanations/own_requests.h"
 #include "checker/history/requests.h"
 #include "checker/subjects/effects.h"
 #include "plots/diagram/diagram.h"
@@ -54,7 +55,7 @@ static char *describe_call(const struct record *record, const struct operation_r
     if (operation_is_users(row)) {
         g_autofree char *operation = record_word(record, WORD_OPERATION, row->opcode);
         g_autofree char *arguments = request_arguments(record, row);
-        g_autofree char *answer = diagram_describe_own_answer(record, row);
+        g_autofree char *answer = own_answer_text(record, row);
         return g_strdup_printf("%s: %s%s%s -> %s", name, operation, *arguments == '\0' ? "" : " ", arguments, answer);
     }
     g_autofree char *path = record_copy(record, row->result_path.length > 0 ? row->result_path : row->path);

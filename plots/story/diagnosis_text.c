@@ -2,8 +2,8 @@
 
 #include "checker/drivers/expect/expect.h"
 #include "checker/drivers/runs/recorded.h"
+#include "checker/explanations/findings/summary.h"
 #include "checker/timeline/timeline.h"
-#include "plots/diagram/summary.h"
 #include "plots/slide/slide.h"
 #include "plots/story/remedy.h"
 #include "plots/story/step_text.h"

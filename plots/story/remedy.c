@@ -1,7 +1,7 @@
 #include "plots/story/remedy.h"
 
-#include "checker/drivers/diagnosis/advice.h"
 #include "checker/drivers/shrink/signature.h"
+#include "checker/explanations/findings/advice.h"
 #include "sim/record/known_bugs.h"
 #include "sim/syntax/release_words.h"
 #include "sim/timing/setting_spelling.h"

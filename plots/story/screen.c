@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "checker/drivers/expect/expect.h"
+#include "checker/explanations/findings/summary.h"
 #include "checker/passes/rules/expectations.h"
 #include "checker/subjects/subject.h"
 #include "checker/timeline/outage.h"
-#include "plots/diagram/summary.h"
 #include "plots/slide/slide.h"
 #include "plots/story/data_text.h"
 #include "plots/story/diagnosis_text.h"

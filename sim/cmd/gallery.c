@@ -4,8 +4,8 @@
 
 #include "checker/drivers/expect/judged_run.h"
 #include "checker/drivers/runs/repeat.h"
+#include "checker/explanations/findings/summary.h"
 #include "checker/guarantee.h"
-#include "plots/diagram/summary.h"
 #include "plots/gallery/cure.h"
 #include "plots/gallery/index.h"
 #include "plots/page/page.h"

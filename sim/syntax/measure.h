@@ -1,6 +1,6 @@
 /* measure.h -- The figures of a run that `expect` can bound and `compare` compares.
  *
- * checker/timeline/measures.h computes them.  `zksim list measures` defines them.
+ * checker/measures/measures.h computes them.  `zksim list measures` defines them.
  */
 #ifndef SIM_SYNTAX_MEASURE_H
 #define SIM_SYNTAX_MEASURE_H

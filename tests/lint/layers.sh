@@ -11,10 +11,10 @@ order=(
     sim/world{,/step_checks,/conformance} sim/timing sim/clients sim/chaos sim/store
     sim/plugin{/c/values,,/exec,/remote,/apache} sim/record/tap sim/scenario{/deployment,} sim/run{,/schedules,/installed}
     sim/live{/io,/auth,/tap,/proxy,/ports,/quorum,}
-    checker/spec checker checker/history checker/timeline{,/logs} checker/subjects
+    checker/spec checker checker/history checker/timeline{,/logs} checker/subjects checker/explanations checker/measures
     checker/black_box{/history,/models,/formats,/methods,/methods/counters,} checker/passes/{programs,rules}
     checker/explore/{store,monitors} checker/passes{/clients,/servers,/applications,/recipe_conformance,/self,}
-    checker/explore/{space,search}
+    checker/explanations/findings checker/explore/{space,search}
     checker/drivers/{shrink,runs,expect,shrink/reruns,diagnosis,debug}
     checker/drivers/campaign{,/assess,/compare,/drawn,/sweep,/points,/explore,/try,/guard,/merge}
     checker/drivers/labs{/sandbox,,/grading}

@@ -7,9 +7,9 @@
 
 #include "checker/drivers/shrink/signature.h"
 #include "checker/finding.h"
+#include "checker/measures/measures.h"
 #include "checker/outcome.h"
 #include "checker/policy.h"
-#include "checker/timeline/measures.h"
 #include "sim/base/host/child.h"
 #include "sim/scenario/scenario.h"
 #include "sim/syntax/node_end.h"

@@ -5,10 +5,10 @@
 #ifndef CHECKER_DRIVERS_DIAGNOSIS_DIAGNOSIS_H
 #define CHECKER_DRIVERS_DIAGNOSIS_DIAGNOSIS_H
 
-#include "checker/drivers/diagnosis/advice.h"
 #include "checker/drivers/diagnosis/needed_bugs.h"
 #include "checker/drivers/diagnosis/remedy.h"
 #include "checker/drivers/diagnosis/wrong_step.h"
+#include "checker/explanations/findings/advice.h"
 
 enum effort {
     EFFORT_NONE,

@@ -7,7 +7,7 @@
 #include "checker/drivers/expect/other_harm.h"
 #include "checker/drivers/shrink/reruns/attempt.h"
 #include "checker/drivers/shrink/signature.h"
-#include "checker/timeline/measures.h"
+#include "checker/measures/measures.h"
 #include "checker/timeline/outage.h"
 #include "protocol/base/ensure.h"
 #include "sim/base/host/interrupt.h"

@@ -1,14 +1,15 @@
 /* `expect MEASURE < VALUE` and its like. */
 #include <math.h>
 
+#include "checker/explanations/disconnection.h"
+#include "checker/explanations/life_text.h"
 #include "checker/history/explain.h"
 #include "checker/history/requests.h"
+#include "checker/measures/measures.h"
 #include "checker/passes/rules/expectations.h"
 #include "checker/passes/rules/rules.h"
 #include "checker/subjects/lives.h"
-#include "checker/timeline/disconnection.h"
 #include "checker/timeline/downtime.h"
-#include "checker/timeline/measures.h"
 #include "checker/timeline/outage.h"
 #include "checker/timeline/timeline.h"
 #include "sim/base/text/plural.h"

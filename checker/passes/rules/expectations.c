@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "checker/explanations/life_text.h"
 #include "checker/passes/rules/rules.h"
 #include "checker/subjects/lives.h"
 #include "checker/timeline/downtime.h"

@@ -1,6 +1,7 @@
 /* `expect NODE gets EVENT`, and `expect NODE is|becomes STATE`. */
 #include <string.h>
 
+#include "checker/explanations/life_text.h"
 #include "checker/history/explain.h"
 #include "checker/passes/rules/expectations.h"
 #include "checker/subjects/lives.h"

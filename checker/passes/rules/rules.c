@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "checker/explanations/life_text.h"
 #include "checker/passes/programs/inspect.h"
 #include "checker/passes/rules/expectations.h"
 #include "checker/subjects/lives.h"

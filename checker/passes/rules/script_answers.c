@@ -1,9 +1,9 @@
 /* `OPERATION => ANSWER` in scripts.  The scenario's text has the answers, and an observation says which row each is about. */
 #include <string.h>
 
+#include "checker/explanations/disconnection.h"
 #include "checker/history/explain.h"
 #include "checker/passes/rules/expectations.h"
-#include "checker/timeline/disconnection.h"
 #include "protocol/base/text.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"

@@ -1,10 +1,10 @@
 /* A wait or an outage as the evidence of a finding. */
 #include <inttypes.h>
 
+#include "checker/explanations/disconnection.h"
+#include "checker/explanations/outage_text.h"
 #include "checker/history/explain.h"
 #include "checker/passes/rules/expectations.h"
-#include "checker/timeline/disconnection.h"
-#include "checker/timeline/outage_cause.h"
 #include "sim/base/text/order.h"
 #include "sim/record/queries.h"
 

@@ -2,6 +2,7 @@
 
 #include "checker/drivers/expect/trees.h"
 #include "checker/drivers/runs/repeat.h"
+#include "checker/explanations/own_requests.h"
 #include "checker/finding.h"
 #include "plots/diagram/diagram.h"
 #include "plots/page/story_file.h"
@@ -46,8 +47,8 @@ static struct walk_note note_answer(const struct record *record, const struct op
 {
     bool is_own = row->opcode >= OBSERVE_PLUGIN_FIRST;
     g_autofree char *client = record_copy(record, g_array_index(record->nodes, struct node_row, row->client).name);
-    g_autofree char *request = (is_own ? diagram_describe_own_request : diagram_describe_request)(record, row);
-    g_autofree char *answer = (is_own ? diagram_describe_own_answer : diagram_describe_reply)(record, row);
+    g_autofree char *request = (is_own ? own_request_text : diagram_describe_request)(record, row);
+    g_autofree char *answer = (is_own ? own_answer_text : diagram_describe_reply)(record, row);
     return (struct walk_note){.kind = WALK_ANSWER,
                               .moves = (guint)(row->returned_ns / (int64_t)NS_PER_MS), /* a move takes one */
                               .text = g_strdup_printf("%s: %s => %s", client, request, answer)};

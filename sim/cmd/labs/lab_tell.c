@@ -2,7 +2,7 @@
 
 #include "checker/drivers/expect/judged_run.h"
 #include "checker/drivers/shrink/signature.h"
-#include "plots/diagram/summary.h"
+#include "checker/explanations/findings/summary.h"
 #include "plots/labs/lab_story.h"
 #include "sim/plugin/contain.h"
 #include "sim/plugin/exec/exec.h"

@@ -9,6 +9,7 @@
 #include "checker/drivers/runs/recorded.h"
 #include "checker/drivers/runs/saved.h"
 #include "checker/drivers/runs/scenario_files.h"
+#include "checker/explanations/outage_text.h"
 #include "checker/history/large_data.h"
 #include "checker/passes/rules/bound_rule.h"
 #include "checker/passes/rules/expectations.h"

@@ -1,8 +1,8 @@
 #include "sim/cmd/sweep/sweep_report.h"
 
 #include "checker/drivers/runs/scenario_files.h"
+#include "checker/measures/measures.h"
 #include "checker/timeline/behaviour.h"
-#include "checker/timeline/measures.h"
 #include "sim/base/text/plural.h"
 #include "sim/cmd/render/results.h"
 #include "sim/run/apache_servers.h"

@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "checker/explanations/findings/summary.h"
 #include "checker/finding.h"
 #include "checker/passes/check_all.h"
 #include "checker/passes/servers/restores.h"
-#include "plots/diagram/summary.h"
 #include "sim/record/known_bugs.h"
 #include "tests/support/history_text/history_text.h"
 #include "tests/support/test.h"

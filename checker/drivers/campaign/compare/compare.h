@@ -6,10 +6,10 @@
 #ifndef CHECKER_DRIVERS_CAMPAIGN_COMPARE_COMPARE_H
 #define CHECKER_DRIVERS_CAMPAIGN_COMPARE_COMPARE_H
 
+#include "checker/measures/measures.h"
 #include "checker/outcome.h"
 #include "checker/paired.h"
 #include "checker/timeline/behaviour.h"
-#include "checker/timeline/measures.h"
 
 #define COMPARE_RUNS_MAX 1000000U /* of one side, over all scenarios */
 

@@ -7,12 +7,12 @@
  * later zxid.  Each is enough by itself.  What only
  * may delay an answer, such as a slow link, is no obstacle.  Nor is a lost majority of one's own protocol, whose quorums are not known.
  */
-#ifndef CHECKER_TIMELINE_OBSTACLE_H
-#define CHECKER_TIMELINE_OBSTACLE_H
+#ifndef CHECKER_EXPLANATIONS_OBSTACLE_H
+#define CHECKER_EXPLANATIONS_OBSTACLE_H
 
+#include "checker/explanations/timeouts.h"
 #include "checker/timeline/outage.h"
 #include "checker/timeline/timeline.h"
-#include "checker/timeline/timeouts.h"
 
 /* The part of a text that says why a server had ended itself. */
 struct exit_quote {

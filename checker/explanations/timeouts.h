@@ -1,6 +1,6 @@
 /* timeouts.h -- The timeouts of ZooKeeper's servers that expired, each with the setting that an operator can change. */
-#ifndef CHECKER_TIMELINE_TIMEOUTS_H
-#define CHECKER_TIMELINE_TIMEOUTS_H
+#ifndef CHECKER_EXPLANATIONS_TIMEOUTS_H
+#define CHECKER_EXPLANATIONS_TIMEOUTS_H
 
 #include "sim/record/record.h"
 

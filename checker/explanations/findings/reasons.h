@@ -3,8 +3,8 @@
  * Each function appends sentences, each after a space.  It appends nothing unless the record shows a reason that
  * agrees with what the client saw.
  */
-#ifndef CHECKER_SUBJECTS_REASONS_H
-#define CHECKER_SUBJECTS_REASONS_H
+#ifndef CHECKER_EXPLANATIONS_FINDINGS_REASONS_H
+#define CHECKER_EXPLANATIONS_FINDINGS_REASONS_H
 
 #include "checker/finding.h"
 

@@ -1,4 +1,4 @@
-#include "checker/timeline/disconnection.h"
+#include "checker/explanations/disconnection.h"
 
 #include "checker/history/explain.h"
 #include "checker/timeline/timeline.h"

@@ -1,6 +1,6 @@
 /* disconnection.h -- Why a client has lost its connection. */
-#ifndef CHECKER_TIMELINE_DISCONNECTION_H
-#define CHECKER_TIMELINE_DISCONNECTION_H
+#ifndef CHECKER_EXPLANATIONS_DISCONNECTION_H
+#define CHECKER_EXPLANATIONS_DISCONNECTION_H
 
 #include "sim/record/record.h"
 #include "sim/syntax/expected.h"

@@ -1,6 +1,6 @@
 /* summary.h -- What broke in one sentence, and what else broke in one line. */
-#ifndef PLOTS_DIAGRAM_SUMMARY_H
-#define PLOTS_DIAGRAM_SUMMARY_H
+#ifndef CHECKER_EXPLANATIONS_FINDINGS_SUMMARY_H
+#define CHECKER_EXPLANATIONS_FINDINGS_SUMMARY_H
 
 #include "checker/finding.h"
 

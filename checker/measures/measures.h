@@ -3,8 +3,8 @@
  * A request, a message and an election belong to the period in which they began.  An outage is cut at the period's
  * ends.  A leader counts if it led at any time in the period.
  */
-#ifndef CHECKER_TIMELINE_MEASURES_H
-#define CHECKER_TIMELINE_MEASURES_H
+#ifndef CHECKER_MEASURES_MEASURES_H
+#define CHECKER_MEASURES_MEASURES_H
 
 #include "sim/record/record.h"
 #include "sim/syntax/expected.h"

@@ -1,9 +1,9 @@
-#include "checker/timeline/outage_cause.h"
+#include "checker/explanations/outage_cause.h"
 
 #include <string.h>
 
+#include "checker/explanations/disconnection.h"
 #include "checker/finding.h"
-#include "checker/timeline/disconnection.h"
 #include "sim/record/queries.h"
 #include "sim/timing/setting.h"
 

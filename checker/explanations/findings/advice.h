@@ -3,8 +3,8 @@
  * No rerun tests advice, and it is printed beside any remedy.  So it never follows from the kinds of faults in the run,
  * and a finding whose mechanism is not known gets none.
  */
-#ifndef CHECKER_DRIVERS_DIAGNOSIS_ADVICE_H
-#define CHECKER_DRIVERS_DIAGNOSIS_ADVICE_H
+#ifndef CHECKER_EXPLANATIONS_FINDINGS_ADVICE_H
+#define CHECKER_EXPLANATIONS_FINDINGS_ADVICE_H
 
 #include "checker/finding.h"
 

@@ -2,7 +2,7 @@
 #include <math.h>
 
 #include "checker/history/requests.h"
-#include "checker/timeline/measuring.h"
+#include "checker/measures/measuring.h"
 #include "checker/timeline/outage.h"
 #include "checker/timeline/queued_calls.h"
 #include "protocol/wire/op.h"

@@ -1,4 +1,4 @@
-#include "checker/timeline/obstacle.h"
+#include "checker/explanations/obstacle.h"
 
 #include <inttypes.h>
 #include <string.h>

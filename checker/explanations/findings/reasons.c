@@ -1,5 +1,6 @@
-#include "checker/subjects/reasons.h"
+#include "checker/explanations/findings/reasons.h"
 
+#include "checker/explanations/life_text.h"
 #include "checker/history/history.h"
 #include "checker/subjects/copies.h"
 #include "checker/subjects/lives.h"

@@ -1,9 +1,9 @@
 /* measuring.h -- What the files share that take the measures of a run (measures.h). */
-#ifndef CHECKER_TIMELINE_MEASURING_H
-#define CHECKER_TIMELINE_MEASURING_H
+#ifndef CHECKER_MEASURES_MEASURING_H
+#define CHECKER_MEASURES_MEASURING_H
 
+#include "checker/measures/measures.h"
 #include "checker/timeline/downtime.h"
-#include "checker/timeline/measures.h"
 
 struct counted {
     int64_t time_ns; /* first, for order_int64() */

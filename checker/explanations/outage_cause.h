@@ -1,8 +1,8 @@
 /* outage_cause.h -- Why nobody was answered: the obstacles (obstacle.h) that account for an outage, or none. */
-#ifndef CHECKER_TIMELINE_OUTAGE_CAUSE_H
-#define CHECKER_TIMELINE_OUTAGE_CAUSE_H
+#ifndef CHECKER_EXPLANATIONS_OUTAGE_CAUSE_H
+#define CHECKER_EXPLANATIONS_OUTAGE_CAUSE_H
 
-#include "checker/timeline/obstacle.h"
+#include "checker/explanations/obstacle.h"
 
 struct outage_phase {
     int64_t from_ns, until_ns;
@@ -21,10 +21,6 @@ struct outage_causes {
 };
 
 struct outage_causes *outage_causes_new(const struct record *record, const struct outage *outage);
-
-/* The same of any time in which requests waited: only writes, or only those of one client unless that is -1. */
-struct outage_causes *outage_causes_between(const struct record *record, bool is_of_writes, int32_t client,
-                                            struct period period);
 
 /* Why a server that is up serves nobody in that time: its searches for a leader, and what came of each. */
 struct outage_causes *outage_causes_of_server(const struct record *record, int32_t server, struct period period);

@@ -1,13 +1,13 @@
-#include "plots/diagram/summary.h"
+#include "checker/explanations/findings/summary.h"
 
 #include <string.h>
 
+#include "checker/explanations/findings/reasons.h"
+#include "checker/explanations/own_requests.h"
 #include "checker/history/electorate.h"
 #include "checker/passes/rules/expectations.h"
 #include "checker/subjects/lives.h"
-#include "checker/subjects/reasons.h"
 #include "checker/subjects/subject.h"
-#include "plots/diagram/diagram.h"
 #include "sim/base/text/printable.h"
 #include "sim/record/fields/fields_text.h"
 #include "sim/syntax/inspection.h"
@@ -101,13 +101,13 @@ static bool is_seen_in(const char *request, const char *value)
 static char *tell_missed_write(const struct record *record, const struct finding *finding, bool *is_named)
 {
     const struct operation_row *read = request_of(finding, finding->evidence->len - 1), *write = NULL;
-    if (read == NULL || read->outcome != OUTCOME_OK || !diagram_is_own_read(record, read)) {
+    if (read == NULL || read->outcome != OUTCOME_OK || !own_request_is_read(record, read)) {
         return NULL;
     }
     for (guint i = 0; i < finding->evidence->len; i++) {
         const struct operation_row *row = request_of(finding, i);
         if (row != NULL && row->outcome == OUTCOME_OK && row->returned_seq < read->invoked_seq &&
-            !diagram_is_own_read(record, row)) {
+            !own_request_is_read(record, row)) {
             write = row;
         }
     }
@@ -116,9 +116,9 @@ static char *tell_missed_write(const struct record *record, const struct finding
     }
     g_autofree char *reader = node_name_of(record, read->client);
     g_autofree char *writer = node_name_of(record, write->client);
-    g_autofree char *asked = diagram_describe_own_request(record, read);
-    g_autofree char *value = diagram_describe_own_answer(record, read);
-    g_autofree char *written = diagram_describe_own_request(record, write);
+    g_autofree char *asked = own_request_text(record, read);
+    g_autofree char *value = own_answer_text(record, read);
+    g_autofree char *written = own_request_text(record, write);
     if (is_seen_in(written, value)) {
         return NULL;
     }
@@ -140,8 +140,8 @@ static void add_evidence(GString *out, const struct finding *finding, guint inde
                                evidence->words);
         return;
     }
-    g_autofree char *asked = diagram_describe_own_request(record, request);
-    g_autofree char *answer = diagram_describe_own_answer(record, request);
+    g_autofree char *asked = own_request_text(record, request);
+    g_autofree char *answer = own_answer_text(record, request);
     g_string_append_printf(out, "%s's '%s' ", name, asked);
     if (request->returned_ns == RECORD_NEVER) {
         g_string_append(out, "was never answered");

@@ -1,7 +1,9 @@
-#include "checker/drivers/diagnosis/advice.h"
+#include "checker/explanations/findings/advice.h"
 
 #include <string.h>
 
+#include "checker/explanations/disconnection.h"
+#include "checker/explanations/outage_text.h"
 #include "checker/history/explain.h"
 #include "checker/passes/rules/bound_rule.h"
 #include "checker/passes/rules/expectations.h"
@@ -9,8 +11,6 @@
 #include "checker/subjects/copies.h"
 #include "checker/subjects/lives.h"
 #include "checker/subjects/standing.h"
-#include "checker/timeline/disconnection.h"
-#include "checker/timeline/outage_cause.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
 #include "sim/record/added_requests.h"

@@ -2,7 +2,7 @@
 #include <math.h>
 
 #include "checker/history/requests.h"
-#include "checker/timeline/measuring.h"
+#include "checker/measures/measuring.h"
 #include "checker/timeline/timeline.h"
 #include "sim/base/text/order.h"
 

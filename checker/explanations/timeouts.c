@@ -1,4 +1,4 @@
-#include "checker/timeline/timeouts.h"
+#include "checker/explanations/timeouts.h"
 
 #include "protocol/node.h"
 #include "sim/record/queries.h"

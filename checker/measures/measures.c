@@ -1,9 +1,10 @@
-#include "checker/timeline/measures.h"
+#include "checker/measures/measures.h"
 
 #include <math.h>
 
+#include "checker/explanations/outage_text.h"
 #include "checker/history/requests.h"
-#include "checker/timeline/measuring.h"
+#include "checker/measures/measuring.h"
 #include "checker/timeline/outage.h"
 #include "checker/timeline/queued_calls.h"
 #include "protocol/node.h"
