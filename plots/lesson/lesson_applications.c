@@ -96,7 +96,8 @@ static void tell_hold(const struct telling *telling, const struct observation_ro
     const struct application *node = &telling->nodes[said->node];
     const char *deed = said->type == OBSERVE_LEADING ? "leads" : "takes the lock";
     struct proposal step = step_at(builder, said, said->type == OBSERVE_LEADING ? WEIGHT_HIGH : WEIGHT_USUAL);
-    int64_t silence_ns = node->heard == NULL ? 0 : said->time_ns - node->heard->delivered_ns;
+    const struct message_row *grant = message_that_prompted(builder->record, said->seq);
+    const bool is_timed = timer_that_prompted(builder->record, said->seq, TIMER_NONE) != NULL;
     guint token = fences_token_number(builder->lesson->tokens, said->any_hold.token);
     if (said->type == OBSERVE_ACQUIRED && said->acquired.limit != 1) {
         propose(builder, step, WHO " take" S " the lock, which %s may hold at once.",
@@ -106,15 +107,16 @@ static void tell_hold(const struct telling *telling, const struct observation_ro
         propose(builder, step, WHO " %s, so it %s%s.",
                 telling->has_queue ? "is told that it is first in the queue" : "is the first to create the znode", deed,
                 token == 0 || said->type == OBSERVE_LEADING ? "" : words_of(builder, ", with token %u", token));
-    } else if (telling->lease_ns > 0 && node->heard != NULL && silence_ns == 0) {
+    } else if (telling->lease_ns > 0 && grant != NULL) {
         propose(builder, step, "%s grants " WHO " a lease of %s, so " WHO " leads. Each counts it on its own clock.",
-                words_of_node(builder, node->heard->from), words_of_duration(builder, telling->lease_ns));
-    } else if (telling->lease_ns > 0) {
+                words_of_node(builder, grant->from), words_of_duration(builder, telling->lease_ns));
+    } else if (telling->lease_ns > 0 && is_timed) {
         propose(builder, step, WHO " has had no request to renew the lease for %s by its clock, so it takes over.",
                 words_of_duration(builder, telling->lease_ns));
-    } else if (silence_ns > AT_ONCE_NS) {
+    } else if (is_timed && node->heard != NULL) {
         propose(builder, step, WHO " has heard nothing from %s for %s, so it takes that node for dead and %s.",
-                words_of_node(builder, node->heard->from), words_of_duration(builder, silence_ns), deed);
+                words_of_node(builder, node->heard->from),
+                words_of_duration(builder, said->time_ns - node->heard->delivered_ns), deed);
     } else {
         propose(builder, step, WHO " %s.", deed);
     }

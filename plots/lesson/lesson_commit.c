@@ -1,5 +1,7 @@
 /* The steps of an atomic commit.  A site changes its state when a record is durable, so the reason is the message or
  * the timeout at which it began to write.  */
+#include <string.h>
+
 #include "plots/diagram/happenings.h"
 #include "plots/lesson/lesson_builder.h"
 #include "protocol/commit/commit_message.h"
@@ -7,13 +9,17 @@
 
 /* What a site has sent and got in its present life. */
 struct site {
-    struct commit_message heard; /* last */
     struct commit_message question;
-    uint32_t asked, answered; /* masks: who got that question, and who has answered */
+    uint32_t asked;                                          /* mask: who got that question */
+    const struct message_row *answers[COMMIT_SITES_MAX + 1]; /* the first of each site to it */
     bool has_asked, has_decided, has_restarted;
-    bool has_refused;               /* its vote is no, which says all */
+    bool has_refused; /* its vote is no, which says all */
+
+    /* Only site_at_write() fills these. */
+    struct commit_message heard;    /* the message that has prompted the write */
     uint64_t heard_node;            /* has the bit of its sender */
-    const struct step_row *timeout; /* that has prompted its present write */
+    const struct step_row *timeout; /* or else the timer */
+    uint32_t answered;              /* mask: who had answered by then */
 };
 
 static bool is_question(enum commit_message_type type)
@@ -167,30 +173,28 @@ static void tell_recovered(struct lesson_builder *builder, struct site *site, co
     }
 }
 
-/* A site before a message arrived. */
-struct past {
-    int64_t time_ns;
-    struct site site;
-};
-
 /* What arrives while a site writes has no part in the reason. */
-static struct site site_at_write(const struct lesson_builder *builder, const struct site *now, const GArray *past,
+static struct site site_at_write(const struct lesson_builder *builder, const struct site *now,
                                  const struct observation_row *said)
 {
-    const struct step_row *origin = step_origin(builder->record, step_that_made(builder->record, said->seq));
-    const int64_t began_ns = origin == NULL ? said->time_ns : origin->time_ns;
+    const struct record *record = builder->record;
+    const struct step_row *origin = step_origin(record, step_that_made(record, said->seq));
+    const struct message_row *heard = step_message(record, origin);
     struct site then = *now;
-    for (guint i = past->len; i-- > 0 && g_array_index(past, struct past, i).time_ns > began_ns;) {
-        then.heard = g_array_index(past, struct past, i).site.heard;
-        then.heard_node = g_array_index(past, struct past, i).site.heard_node;
-        then.answered = g_array_index(past, struct past, i).site.answered;
+    if (heard != NULL && commit_message_read(record_octets(record, heard->octets), &then.heard)) {
+        then.heard_node = UINT64_C(1) << (heard->from & 63);
     }
-    then.timeout = timer_that_prompted(builder->record, said->seq, TIMER_COMMIT_TIMEOUT);
+    for (size_t i = 0; origin != NULL && i < ARRAY_LENGTH(now->answers); i++) {
+        const struct message_row *answer = now->answers[i];
+        if (answer != NULL && answer->delivered_seq <= origin->last_seq) {
+            then.answered |= bit_of(builder, answer->from);
+        }
+    }
+    then.timeout = timer_that_prompted(record, said->seq, TIMER_COMMIT_TIMEOUT);
     return then;
 }
 
-static void take_observation(struct lesson_builder *builder, struct site *site, const GArray *past,
-                             const struct observation_row *said)
+static void take_observation(struct lesson_builder *builder, struct site *site, const struct observation_row *said)
 {
     if (said->type == OBSERVE_COMMIT_BLOCKED) {
         tell_blocked(builder, said);
@@ -200,7 +204,7 @@ static void take_observation(struct lesson_builder *builder, struct site *site, 
         tell_recovered(builder, site, said);
         return;
     }
-    struct site then = site_at_write(builder, site, past, said);
+    struct site then = site_at_write(builder, site, said);
     if (said->type == OBSERVE_COMMIT_VOTED) {
         tell_vote(builder, &then, said);
     } else if (said->type == OBSERVE_COMMIT_DECIDED) {
@@ -219,7 +223,8 @@ static void take_sent(struct lesson_builder *builder, struct site *site, const s
         return;
     }
     if (message->type != site->question.type || message->round != site->question.round) {
-        site->asked = site->answered = 0;
+        site->asked = 0;
+        memset(site->answers, 0, sizeof site->answers);
     }
     const struct step_row *timeout = timer_that_prompted(builder->record, row->seq, TIMER_COMMIT_TIMEOUT);
     if (message->type == COMMIT_INQUIRE && !site->has_asked && timeout != NULL) {
@@ -240,10 +245,6 @@ void tell_commit(struct lesson_builder *builder)
     }
     g_autoptr(GArray) happenings = happenings_of(record);
     g_autofree struct site *sites = g_new0(struct site, record->nodes->len);
-    g_autoptr(GPtrArray) pasts = g_ptr_array_new_with_free_func((GDestroyNotify)g_array_unref);
-    while (pasts->len < record->nodes->len) {
-        g_ptr_array_add(pasts, g_array_new(FALSE, FALSE, sizeof(struct past)));
-    }
     for (guint i = 0; i < happenings->len; i++) {
         const struct happening *what = &g_array_index(happenings, struct happening, i);
         bool is_message = what->kind == HAPPENING_SENT || what->kind == HAPPENING_ARRIVED;
@@ -252,19 +253,15 @@ void tell_commit(struct lesson_builder *builder)
         if (what->kind == HAPPENING_SAID) {
             const struct observation_row *said = record_observation_at(record, what->row);
             if (said->type >= OBSERVE_COMMIT_VOTED && said->type <= OBSERVE_COMMIT_RECOVERED) {
-                take_observation(builder, &sites[said->node], pasts->pdata[said->node], said);
+                take_observation(builder, &sites[said->node], said);
             }
         } else if (row == NULL || row->channel != CHANNEL_COMMIT ||
                    !commit_message_read(record_octets(record, row->octets), &message)) {
             continue;
         } else if (what->kind == HAPPENING_SENT) {
             take_sent(builder, &sites[row->from], row, &message);
-        } else {
-            struct site *site = &sites[row->to];
-            g_array_append_vals(pasts->pdata[row->to], &(struct past){row->delivered_ns, *site}, 1);
-            site->heard = message;
-            site->heard_node = UINT64_C(1) << (row->from & 63);
-            site->answered |= is_question(message.type) ? 0 : bit_of(builder, row->from);
+        } else if (!is_question(message.type) && sites[row->to].answers[message.sender] == NULL) {
+            sites[row->to].answers[message.sender] = row;
         }
     }
 }

@@ -75,20 +75,16 @@ static void tell_first_connections(struct lesson_builder *builder)
 }
 
 /* A client that has lost its connection hears of the expiry in the answer to its next attempt, or else not at all. */
-static const char *words_of_expired(struct lesson_builder *builder, const struct session_row *before,
-                                    const struct session_row *row)
+static const char *words_of_expired(struct lesson_builder *builder, const struct session_row *row)
 {
     const struct record *record = builder->record;
-    if (before == NULL || count_clients(record) > FEW_CLIENTS) {
+    const struct message_row *answer = message_that_prompted(record, row->seq);
+    if (step_that_made(record, row->seq) == NULL || count_clients(record) > FEW_CLIENTS) {
         return WHO " take" S " " ITS " session" AS("", "s") " for expired.";
     }
-    for (guint i = record->messages->len; i-- > 0;) {
-        const struct message_row *message = record_message_at(record, i);
-        if (message->to == row->client && message->channel == CHANNEL_CLIENT && message->delivered_seq > before->seq &&
-            message->delivered_seq < row->seq) {
-            return words_of(builder, "%s tells " WHO " that " ITS " session" AS(" has", "s have") " expired.",
-                            words_of_node(builder, message->from));
-        }
+    if (answer != NULL) {
+        return words_of(builder, "%s tells " WHO " that " ITS " session" AS(" has", "s have") " expired.",
+                        words_of_node(builder, answer->from));
     }
     return WHO " " HAS " had no server for longer than a session lasts, so " IT " give" S " " ITS
                " session" AS("", "s") " up.";
@@ -106,7 +102,7 @@ static void tell_states(struct lesson_builder *builder, enum weight weight)
             tell_disconnection(builder, step, before);
         } else if (row->state == SESSION_EXPIRED) {
             step.weight = weight == WEIGHT_USUAL ? WEIGHT_HIGH : weight;
-            propose(builder, step, "%s", words_of_expired(builder, last[row->client], row));
+            propose(builder, step, "%s", words_of_expired(builder, row));
         } else if (is_connected(row) && before != NULL) {
             step.weight = weight == WEIGHT_USUAL ? WEIGHT_HIGH : weight;
             propose(builder, step, WHO " connect" S " to %s, %s.", words_of_node(builder, row->server),
