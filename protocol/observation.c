@@ -117,6 +117,25 @@ const char *exit_reason_name(enum exit_reason reason)
     return "unknown";
 }
 
+const char *drop_reason_name(enum drop_reason reason)
+{
+    switch (reason) {
+    case DROP_SILENT:
+        return "silent";
+    case DROP_SLOW:
+        return "slow";
+    case DROP_AHEAD:
+        return "ahead";
+    case DROP_LATER_CONFIG:
+        return "later-config";
+    case DROP_PROTOCOL:
+        return "protocol";
+    case DROP_DISK:
+        return "disk-failed";
+    }
+    return "unknown";
+}
+
 const char *step_down_reason_name(enum step_down_reason reason)
 {
     switch (reason) {

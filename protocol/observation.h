@@ -294,7 +294,9 @@
     X(OBSERVE_SCHEDULE_PART, "schedule-part", "part, moves of the loop", schedule_part, (part, moves))                 \
     /* the world noticed that a server which serves closes the connection of a client that has seen a later zxid */    \
     X(OBSERVE_TURNED_AWAY, "turned-away", "node of the client, zxid seen, last one delivered", turned_away,            \
-      (client, seen, delivered))
+      (client, seen, delivered))                                                                                       \
+    /* a leader or an observer's master closes a learner's connection; the learner is -1 until it has said its id */   \
+    X(OBSERVE_LEARNER_DROPPED, "learner-dropped", "learner, drop reason", learner_dropped, (learner, reason))
 
 /* X(member, fields): for code that handles several types with the same leading fields.  observation.c lists the types
  * of each view, and asserts that they have those fields. */
@@ -407,10 +409,20 @@ enum step_down_reason {
     STEP_DOWN_DISK = 11,     /* a write to the log or of an epoch failed */
 };
 
+enum drop_reason {
+    DROP_SILENT = 1,       /* nothing came from the learner for initLimit or syncLimit */
+    DROP_SLOW = 2,         /* it did not acknowledge a proposal within syncLimit */
+    DROP_AHEAD = 3,        /* it has a later epoch or zxid */
+    DROP_LATER_CONFIG = 4, /* it knows a later configuration */
+    DROP_PROTOCOL = 5,     /* a packet is too long, malformed or not allowed here */
+    DROP_DISK = 6,         /* the leader could not write the new epoch */
+};
+
 /* Stable lower-case names with dashes, for records, listings and tests. */
 const char *observation_name(enum observation_type type);
 const char *exit_reason_name(enum exit_reason reason);
 const char *step_down_reason_name(enum step_down_reason reason);
+const char *drop_reason_name(enum drop_reason reason);
 
 /* What its values mean, in order, separated by ", "; NULL for a number without a line. */
 const char *observation_values(int32_t type);

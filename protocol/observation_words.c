@@ -8,6 +8,11 @@ static const char *name_of_step_down(int32_t reason)
     return step_down_reason_name((enum step_down_reason)reason);
 }
 
+static const char *name_of_drop(int32_t reason)
+{
+    return drop_reason_name((enum drop_reason)reason);
+}
+
 static const char *name_of_exit(int32_t reason)
 {
     return exit_reason_name((enum exit_reason)reason);
@@ -28,6 +33,7 @@ static const struct wording {
     {OBSERVE_SYNC_RECEIVED, OBSERVATION_INDEX(sync_received.method), packet_type_name, PACKET_DIFF, PACKET_SNAP},
     {OBSERVE_STEPPED_DOWN, OBSERVATION_INDEX(stepped_down.reason), name_of_step_down, STEP_DOWN_NONE + 1,
      STEP_DOWN_DISK},
+    {OBSERVE_LEARNER_DROPPED, OBSERVATION_INDEX(learner_dropped.reason), name_of_drop, DROP_SILENT, DROP_DISK},
     {OBSERVE_REFUSED, OBSERVATION_INDEX(refused.reason), name_of_exit, EXIT_NONE + 1, EXIT_CAPACITY},
     {OBSERVE_COMMIT_VOTED, OBSERVATION_INDEX(commit_voted.is_yes), commit_vote_name, 0, 1},
     {OBSERVE_COMMIT_DECIDED, OBSERVATION_INDEX(commit_decided.is_commit), commit_decision_name, 0, 1},

@@ -14,6 +14,8 @@ static inline int observed_server_index(enum observation_type type)
         return OBSERVATION_INDEX(sync_received.leader);
     case OBSERVE_LOG_SENT:
         return OBSERVATION_INDEX(log_sent.learner);
+    case OBSERVE_LEARNER_DROPPED:
+        return OBSERVATION_INDEX(learner_dropped.learner);
     case OBSERVE_IGNORED:
         return OBSERVATION_INDEX(ignored.server);
     case OBSERVE_SERVER_LIST:

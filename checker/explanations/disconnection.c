@@ -1,5 +1,6 @@
 #include "checker/explanations/disconnection.h"
 
+#include "checker/explanations/step_down.h"
 #include "checker/history/explain.h"
 #include "checker/timeline/timeline.h"
 #include "protocol/node.h"
@@ -70,8 +71,8 @@ static char *words_of_step(const struct stay *stay, const struct observation_row
                                frame.is_reply ? "reply" : "request", frame.octets, frame.limit);
     }
     if (row->node == stay->begun->server && row->type == OBSERVE_STEPPED_DOWN) {
-        return g_strdup_printf("because that server had given up its role (%s)",
-                               step_down_reason_name((enum step_down_reason)row->stepped_down.reason));
+        g_autofree char *reason = step_down_text(stay->record, row);
+        return g_strdup_printf("because that server had given up its role (%s)", reason);
     }
     bool expires = (row->type == OBSERVE_SESSION_EXPIRED && row->session_expired.session == stay->begun->session) ||
                    (row->type == OBSERVE_LOCAL_EXPIRED && row->local_expired.session == stay->begun->session);

@@ -1,6 +1,7 @@
 /* The steps of a lesson in which ZooKeeper's servers lose their leader, vote, and take over the new leader's log. */
 #include <inttypes.h>
 
+#include "checker/explanations/step_down.h"
 #include "plots/lesson/lesson_builder.h"
 #include "protocol/wire/packet.h"
 #include "sim/record/steps.h"
@@ -211,6 +212,11 @@ static const char *words_of_step_down(struct lesson_builder *builder, const stru
     if (silence_ns >= 0) {
         return words_of(builder, WHO " " HAS " heard nothing from the leader for %s",
                         words_of_duration(builder, silence_ns));
+    }
+    const struct observation_row *drop = step_down_drop(builder->record, said);
+    if (drop != NULL) {
+        return words_of(builder, "%s drops " WHO " because %s", words_of_node(builder, drop->node),
+                        step_down_drop_words(drop));
     }
     switch (said->stepped_down.reason) {
     case STEP_DOWN_NO_QUORUM:

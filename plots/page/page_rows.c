@@ -333,6 +333,8 @@ static guint describe_values(struct page_data *data, const struct observation_ro
             g_string_append_printf(text, "%" G_GINT64_FORMAT, record_server_id(data->record, value));
         } else if (strcmp(meanings[i], "step-down reason") == 0) {
             g_string_append(text, step_down_reason_name((enum step_down_reason)value));
+        } else if (strcmp(meanings[i], "drop reason") == 0) {
+            g_string_append(text, drop_reason_name((enum drop_reason)value));
         } else if (strcmp(meanings[i], "exit reason") == 0) {
             g_autofree char *words = exit_words_of_refusal(data->record, row);
             g_string_append(text, words);

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "checker/explanations/step_down.h"
 #include "checker/subjects/lives.h"
 #include "plots/diagram/happenings.h"
 #include "plots/slide/slide_story.h"
@@ -245,10 +246,11 @@ void story_visit_server_observation(struct story *story, const void *row, int ra
     case OBSERVE_LOOKING:
         story_note(story, at, rank, "looks for a leader in round %" PRId64, said->looking.round);
         break;
-    case OBSERVE_STEPPED_DOWN:
-        story_note(story, at, rank, "steps down: %s",
-                   step_down_reason_name((enum step_down_reason)said->stepped_down.reason));
+    case OBSERVE_STEPPED_DOWN: {
+        g_autofree char *reason = step_down_text(story->record, said);
+        story_note(story, at, rank, "steps down: %s", reason);
         break;
+    }
     case OBSERVE_SESSION_EXPIRED:
         story_note(story, at, rank, "expires %s", session)->to = other;
         break;

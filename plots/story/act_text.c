@@ -44,6 +44,9 @@ static char *describe_value(const struct record *record, const char *name, int64
     if (g_str_equal(name, "step-down reason")) {
         return g_strdup(step_down_reason_name((enum step_down_reason)value));
     }
+    if (g_str_equal(name, "drop reason")) {
+        return g_strdup(drop_reason_name((enum drop_reason)value));
+    }
     if (alternative != NULL) { /* "1 commit or 0 abort" */
         const char *first = name + strlen("1 ");
         return value != 0 ? g_strndup(first, (gsize)(alternative - first)) : g_strdup(alternative + strlen(" or 0 "));

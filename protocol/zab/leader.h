@@ -160,7 +160,7 @@ void leader_log_read(struct server *server, struct disk_image image); /* no file
 void leader_wait_expired(struct server *server);
 void leader_begin_doubt(struct server *server);
 void leader_ping_expired(struct server *server);
-void leader_handler_expired(struct server *server, conn_id conn);
+void leader_handler_expired(struct server *server, conn_id conn, enum drop_reason reason);
 
 /* ---- broadcast ---- */
 
@@ -195,6 +195,6 @@ void leader_tell_committed(struct server *server, struct proposal *proposal, ser
 void leader_answer_revalidation(struct server *server, struct handler *handler, session_id_t session, bool valid);
 void leader_send_leaderinfo(struct server *server, struct handler *handler);
 void leader_send_uptodate(struct server *server, struct handler *handler);
-void leader_drop_handler(struct server *server, struct handler *handler);
+void leader_drop_handler(struct server *server, struct handler *handler, enum drop_reason reason);
 
 #endif

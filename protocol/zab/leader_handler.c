@@ -49,18 +49,25 @@ void leader_lose(struct server *server, struct connection *connection)
     arena_free(server->arena, handler, sizeof *handler);
 }
 
-void leader_drop_handler(struct server *server, struct handler *handler)
+static void close_handler(struct server *server, struct handler *handler)
 {
     struct connection *connection = handler->connection;
     leader_lose(server, connection);
     server_close(server, connection);
 }
 
-void leader_handler_expired(struct server *server, conn_id conn)
+void leader_drop_handler(struct server *server, struct handler *handler, enum drop_reason reason)
+{
+    server_observe(server, (struct observation){OBSERVE_LEARNER_DROPPED,
+                                                .learner_dropped = {.learner = handler->learner, .reason = reason}});
+    close_handler(server, handler);
+}
+
+void leader_handler_expired(struct server *server, conn_id conn, enum drop_reason reason)
 {
     struct connection *connection = connections_find(&server->connections, conn);
     if (connection != NULL && connection->handler != NULL) {
-        leader_drop_handler(server, connection->handler);
+        leader_drop_handler(server, connection->handler, reason);
     }
 }
 
@@ -139,7 +146,7 @@ static void drop_older_handlers(struct server *server, const struct handler *new
         struct handler *next = TAILQ_NEXT(handler, in_leader);
         if (handler != newest && handler->learner == newest->learner &&
             remote_address_same_host(&handler->connection->from, &newest->connection->from)) {
-            leader_drop_handler(server, handler);
+            close_handler(server, handler);
         }
         handler = next;
     }
@@ -151,14 +158,14 @@ static void receive_info(struct server *server, struct handler *handler, const s
     bool known_type =
         packet->type == PACKET_OBSERVERINFO || (packet->type == PACKET_FOLLOWERINFO && !server_is_relaying(server));
     if (!known_type || !learner_info_read(packet->data, &info) || info.protocol_version < LEARNER_PROTOCOL_VERSION) {
-        leader_drop_handler(server, handler);
-        return;
-    }
-    if (server->config.reconfig_enabled && info.config_version > server->verifier.version) {
-        leader_drop_handler(server, handler); /* it knows a later configuration */
+        leader_drop_handler(server, handler, DROP_PROTOCOL);
         return;
     }
     handler->learner = info.server;
+    if (server->config.reconfig_enabled && info.config_version > server->verifier.version) {
+        leader_drop_handler(server, handler, DROP_LATER_CONFIG);
+        return;
+    }
     handler->observer = packet->type == PACKET_OBSERVERINFO;
     handler->state = HANDLER_EPOCH;
     drop_older_handlers(server, handler);
@@ -185,13 +192,13 @@ static void receive_ackepoch(struct server *server, struct handler *handler, con
 {
     int32_t epoch;
     if (packet->type != PACKET_ACKEPOCH || !packet_read_int32(packet->data, &epoch)) {
-        leader_drop_handler(server, handler);
+        leader_drop_handler(server, handler, DROP_PROTOCOL);
         return;
     }
     handler->current_epoch = epoch;
     handler->last_zxid = packet->zxid;
     if (is_ahead(server, handler)) {
-        leader_drop_handler(server, handler);
+        leader_drop_handler(server, handler, DROP_AHEAD);
         return;
     }
     leader_epoch_acked(server, handler);
@@ -213,7 +220,7 @@ static void receive_newleader_ack(struct server *server, struct handler *handler
 {
     bool is_of_epoch = packet->zxid == zxid_make(server->leader.epoch, 0);
     if (packet->type != PACKET_ACK) {
-        leader_drop_handler(server, handler);
+        leader_drop_handler(server, handler, DROP_PROTOCOL);
         return;
     }
     if (!is_of_epoch && !server_flaw(server, FLAW_ZK_4685)) {
@@ -234,7 +241,7 @@ static void receive_request(struct server *server, struct handler *handler, cons
 {
     struct forwarded_request forwarded;
     if (!forwarded_request_read(packet->data, &forwarded)) {
-        leader_drop_handler(server, handler);
+        leader_drop_handler(server, handler, DROP_PROTOCOL);
         return;
     }
     struct connection *connection = handler->connection;
@@ -262,7 +269,7 @@ static void receive_revalidate(struct server *server, struct handler *handler, c
 {
     struct session_touch touch;
     if (!session_touch_read(packet->data, &touch)) {
-        leader_drop_handler(server, handler);
+        leader_drop_handler(server, handler, DROP_PROTOCOL);
         return;
     }
     bool valid = session_tracker_touch(&server->sessions, touch.session, touch.timeout_ms, server->now);
@@ -372,7 +379,7 @@ size_t leader_receive(struct server *server, struct connection *connection, stru
     case DECODE_INCOMPLETE:
         return 0;
     case DECODE_BAD:
-        leader_drop_handler(server, handler);
+        leader_drop_handler(server, handler, DROP_PROTOCOL);
         return 0;
     case DECODE_COMPLETE:
         break;

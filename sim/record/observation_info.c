@@ -135,6 +135,7 @@ static const struct {
     [OBSERVE_UNLOADABLE] = {OBSERVATION_EVENT, "a server cannot load its data"},
     [OBSERVE_SCHEDULE_PART] = {OBSERVATION_BOOKKEEPING, "a replay begins or repeats a loop, or lets time pass"},
     [OBSERVE_TURNED_AWAY] = {OBSERVATION_EVENT, "a server refuses a client that has seen a newer state"},
+    [OBSERVE_LEARNER_DROPPED] = {OBSERVATION_EVENT, "a leader refuses a learner, or gives it up"},
 };
 
 enum observation_class observation_class(enum observation_type type)

@@ -6,5 +6,6 @@
 
 /* The test ends if the scenario cannot run. */
 struct record *recorded_run(const char *text, uint64_t seed);
+struct record *recorded_run_at(const char *text, uint64_t seed, enum record_level level);
 
 #endif

@@ -41,6 +41,9 @@ static char *name_now(sqlite3 *database, const char *table, int code)
     if (strcmp(table, "step_down_reasons") == 0) {
         return g_strdup(step_down_reason_name((enum step_down_reason)code));
     }
+    if (strcmp(table, "drop_reasons") == 0) {
+        return g_strdup(drop_reason_name((enum drop_reason)code));
+    }
     if (strcmp(table, "commit_states") == 0) {
         return g_strdup(commit_state_name((uint32_t)code));
     }
