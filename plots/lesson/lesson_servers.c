@@ -215,7 +215,7 @@ static const char *words_of_step_down(struct lesson_builder *builder, const stru
     }
     const struct observation_row *drop = step_down_drop(builder->record, said);
     if (drop != NULL) {
-        return words_of(builder, "%s drops " WHO " because %s", words_of_node(builder, drop->node),
+        return words_of(builder, WHO " " AS("is", "are") " dropped by %s (%s)", words_of_node(builder, drop->node),
                         step_down_drop_words(drop));
     }
     switch (said->stepped_down.reason) {

@@ -352,6 +352,8 @@ CLAIMS = {
         past.state(node) == "restart" and not past.said(node, "looking", past.said(node, "established", 0)[-1][0])),
     rf"({NODES}) finds? the leader ({NODE})\. \w+ last zxid is (\d+\.\d+)\. The leader "
     "(sends a snapshot|lacks what|is at|has no)": is_synchronised,
+    rf"^({NODES}) \w+ dropped by ({NODE})": lambda past, nodes, leader: all(
+        number(node) in [row[1] for row in past.said(leader, "learner-dropped", 0)] for node in each(nodes)),
     rf"({NODES}) [^.]*, so \w+ stops? serving": lambda past, nodes: all(
         past.said(node, "stepped-down") for node in each(nodes)),
     rf"^({NODES}) (crash|lose.? power|start.? again)": lambda past, nodes, what: all(
