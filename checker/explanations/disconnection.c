@@ -17,13 +17,12 @@ struct stay {
 static struct stay stay_until(const struct record *record, int32_t client, int64_t time_ns)
 {
     struct stay stay = {.record = record};
-    for (guint i = 0; i < record->sessions->len && stay.lost == NULL; i++) {
-        const struct session_row *row = &g_array_index(record->sessions, struct session_row, i);
-        if (row->client == client && row->state == SESSION_DISCONNECTED && row->time_ns == time_ns) {
+    EACH_SESSION (row, record, ANY_KIND, client, ANY_TIME) {
+        if (row->state == SESSION_DISCONNECTED && row->time_ns == time_ns) {
             stay.lost = row;
-        } else if (row->client == client) {
-            stay.begun = session_state_is_connected((enum session_state)row->state) ? row : NULL;
+            break;
         }
+        stay.begun = session_state_is_connected((enum session_state)row->state) ? row : NULL;
     }
     return stay;
 }

@@ -143,13 +143,13 @@ int32_t marking_server_of(const struct history *history, const struct operation_
 static bool skips_request(const struct history *history, const struct observation_row *row,
                           bool (*fits)(const struct history *history, const struct operation_row *call, int32_t node))
 {
-    bool does = false;
-    for (guint i = 0; i < history->record->operations->len && !does; i++) {
-        const struct operation_row *call = operation_at(history, i);
-        does = !operation_is_answered(call) && call->invoked_ns <= row->time_ns && call->returned_ns >= row->time_ns &&
-               marking_server_of(history, call) == row->node && fits(history, call, row->node);
+    EACH_OPERATION (call, history->record, ANY_KIND, ANY_NODE, up_to_ns(row->time_ns)) {
+        if (!operation_is_answered(call) && call->returned_ns >= row->time_ns &&
+            marking_server_of(history, call) == row->node && fits(history, call, row->node)) {
+            return true;
+        }
     }
-    return does;
+    return false;
 }
 
 void bug_dropped_request(struct marking *at, const struct marked_server *server, const struct observation_row *row)

@@ -7,6 +7,7 @@
 #include "protocol/node.h"
 #include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 
 /* ---- sessions ---- */
 
@@ -211,10 +212,9 @@ const char *znode_telling_child(const struct effects *effects, const char *paren
 static const struct operation_row *last_answer(const struct record *record, int32_t client, int64_t time_ns,
                                                bool is_own)
 {
-    for (guint i = record->operations->len; i-- > 0;) {
-        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
-        if (row->client == client && row->parent == 0 && row->opcode != OP_CLOSE_SESSION &&
-            row->returned_ns <= time_ns && !(is_own && standing_is_housekeeping(record, row))) {
+    EACH_OPERATION_BACKWARDS (row, record, ANY_KIND, client, ANY_TIME) {
+        if (client != ANY_NODE && row->parent == 0 && row->opcode != OP_CLOSE_SESSION && row->returned_ns <= time_ns &&
+            !(is_own && standing_is_housekeeping(record, row))) {
             return row;
         }
     }

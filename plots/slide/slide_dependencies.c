@@ -11,6 +11,7 @@
 #include "plots/slide/slide_story.h"
 #include "protocol/node.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 #include "sim/world/searched_faults.h"
 
 #define CALLS_MAX 16U /* the nearest ones; a script may loop */
@@ -335,12 +336,10 @@ static void need_await(struct story *story, const struct operation_row *call)
 /* A server that answers from an earlier epoch has missed a change of leader. */
 static void need_later_leaders(struct story *story, const struct operation_row *read)
 {
-    for (guint i = 0, count = 0; i < story->record->observations->len && count < LEADERS_MAX; i++) {
-        const struct observation_row *said = story_observation(story, i);
-        if (said->type == OBSERVE_ESTABLISHED && said->seq < read->returned_seq && read->zxid > 0 &&
-            said->established.epoch > (int64_t)zxid_epoch(read->zxid)) {
+    guint count = 0;
+    EACH_OBSERVATION (said, story->record, KINDS(OBSERVE_ESTABLISHED), ANY_NODE, before_seq(read->returned_seq)) {
+        if (read->zxid > 0 && said->established.epoch > (int64_t)zxid_epoch(read->zxid) && count++ < LEADERS_MAX) {
             need_leader(story, said, "");
-            count++;
         }
     }
 }
@@ -360,12 +359,9 @@ static void need_answer(struct needs *needs, const struct operation_row *call)
 
 static uint64_t last_seq_until(const struct story *story, int64_t time_ns)
 {
-    for (guint i = 0; i < story->record->observations->len; i++) {
-        if (story_observation(story, i)->time_ns > time_ns) {
-            return story_observation(story, i)->seq;
-        }
-    }
-    return UINT64_MAX;
+    const struct observation_row *later =
+        time_ns == RECORD_NEVER ? NULL : first_observation(story->record, ANY_KIND, ANY_NODE, since_ns(time_ns + 1));
+    return later == NULL ? UINT64_MAX : later->seq;
 }
 
 /* The last events of a znode at that client, or with -1 at any. */

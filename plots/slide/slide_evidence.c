@@ -5,6 +5,7 @@
 #include "checker/explanations/own_requests.h"
 #include "plots/slide/slide_story.h"
 #include "protocol/node.h"
+#include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define WAIT_NS INT64_C(1000000000) /* an answer that takes longer is late */
@@ -179,13 +180,9 @@ static void read_observation(struct story *story, GArray *notes, const struct ev
 /* Evidence at the instant at which a client changes its state is about that change, which must not get a second row. */
 static uint64_t seq_of_moment(const struct story *story, int32_t node, int64_t time_ns)
 {
-    for (guint i = 0; i < story->record->sessions->len; i++) {
-        const struct session_row *state = &g_array_index(story->record->sessions, struct session_row, i);
-        if (state->client == node && state->time_ns == time_ns && state->state == SESSION_DISCONNECTED) {
-            return state->seq;
-        }
-    }
-    return seq_at(story, time_ns);
+    const struct session_row *lost =
+        first_session(story->record, KINDS(SESSION_DISCONNECTED), node, between_ns(time_ns, time_ns));
+    return lost != NULL ? lost->seq : seq_at(story, time_ns);
 }
 
 static void read_node(struct story *story, GArray *notes, const struct evidence *evidence, enum diagram_rank rank)

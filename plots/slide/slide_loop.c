@@ -1,6 +1,7 @@
 /* The end of a replayed path on which a node waits in vain: its loop, drawn once, and the last state of each node. */
 #include "plots/slide/slide_story.h"
 #include "sim/base/text/plural.h"
+#include "sim/record/queries.h"
 #include "sim/record/schedule_part.h"
 
 static bool is_about_waiting(const struct story *story)
@@ -13,9 +14,8 @@ static bool is_about_waiting(const struct story *story)
 
 static const struct observation_row *find_part(const struct story *story, enum schedule_part part)
 {
-    for (guint i = 0; i < story->record->observations->len && is_about_waiting(story); i++) {
-        const struct observation_row *row = story_observation(story, i);
-        if (row->type == OBSERVE_SCHEDULE_PART && row->schedule_part.part == part) {
+    EACH_OBSERVATION (row, story->record, KINDS(OBSERVE_SCHEDULE_PART), ANY_NODE, ANY_TIME) {
+        if (row->schedule_part.part == part && is_about_waiting(story)) {
             return row;
         }
     }

@@ -6,6 +6,7 @@
 #include "plots/diagram/mishaps.h"
 #include "plots/slide/slide_story.h"
 #include "sim/record/own_words.h"
+#include "sim/record/queries.h"
 
 #define KINDS_MAX 2U                /* of the messages that a node missed, or sent while it waited */
 #define RECEIVERS_MAX 6U            /* of a round */
@@ -108,10 +109,8 @@ static int32_t type_of_leading(const struct record *record)
 
 static const struct observation_row *last_own_observation(const struct story *story, struct story_point at)
 {
-    for (guint i = story->record->observations->len; i-- > 0;) {
-        const struct observation_row *said = story_observation(story, i);
-        if (said->node == at.node && (int)said->observation.type >= OBSERVE_PLUGIN_FIRST && said->seq < at.seq &&
-            said->time_ns <= at.time_ns && !own_is_end_report(story->record, said)) {
+    EACH_OBSERVATION_BACKWARDS (said, story->record, ANY_KIND, at.node, up_to_ns(at.time_ns)) {
+        if ((int)said->type >= OBSERVE_PLUGIN_FIRST && said->seq < at.seq && !own_is_end_report(story->record, said)) {
             return said;
         }
     }

@@ -11,6 +11,7 @@
 #include "protocol/wire/packet.h"
 #include "sim/base/text/plural.h"
 #include "sim/base/text/printable.h"
+#include "sim/record/queries.h"
 
 #define WAY_MESSAGES 5000U /* from a proposal to the last message about it that is looked for */
 #define PATH_SHOWN_MAX 60
@@ -81,11 +82,8 @@ void story_follow_missed(struct story *story, const struct effect *transaction, 
 /* The first start after that point at which the server no longer has the transaction. */
 static void follow_loss(struct story *story, int64_t zxid, int32_t server, uint64_t seq, int rank)
 {
-    for (guint i = 0; i < story->record->observations->len && story_observation(story, i)->time_ns <= story->until_ns;
-         i++) {
-        const struct observation_row *said = story_observation(story, i);
-        if (said->seq > seq && said->node == server && said->observation.type == OBSERVE_RECOVERED &&
-            said->recovered.zxid < zxid) {
+    EACH_OBSERVATION (said, story->record, KINDS(OBSERVE_RECOVERED), server, after_seq(seq)) {
+        if (said->time_ns <= story->until_ns && said->recovered.zxid < zxid) {
             story_reach(story, story_visit_server_observation, said, rank);
             return;
         }
@@ -146,11 +144,8 @@ void story_visit_transaction(struct story *story, const void *row, int rank)
 void story_follow_transaction_life(struct story *story, int64_t zxid)
 {
     story_reach(story, story_visit_transaction, g_hash_table_lookup(story->effects.by_zxid, &zxid), RANK_LINK);
-    for (guint i = 0; i < story->record->observations->len && story_observation(story, i)->time_ns <= story->until_ns;
-         i++) {
-        const struct observation_row *said = story_observation(story, i);
-        if (said->observation.type == OBSERVE_TRUNCATED && said->truncated.zxid < zxid &&
-            said->truncated.zxid_before >= zxid) {
+    EACH_OBSERVATION (said, story->record, KINDS(OBSERVE_TRUNCATED), ANY_NODE, up_to_ns(story->until_ns)) {
+        if (said->truncated.zxid < zxid && said->truncated.zxid_before >= zxid) {
             story_note(story, story_point_of(said), RANK_DETAIL, "cuts 0x%" PRIx64 " from its log", (uint64_t)zxid);
             return;
         }
@@ -273,14 +268,8 @@ void story_follow_server(struct story *story, struct story_point at, int rank)
 static const struct observation_row *next_said(const struct story *story, enum observation_type type,
                                                const struct observation_row *after)
 {
-    for (const struct observation_row *said = after;
-         said < story_observation(story, story->record->observations->len) && said->time_ns <= story->until_ns;
-         said++) {
-        if (said->observation.type == type && said->node == after->node) {
-            return said;
-        }
-    }
-    return NULL;
+    return first_observation(story->record, KINDS(type), after->node,
+                             (struct row_range){INT64_MIN, story->until_ns, after->seq, UINT64_MAX});
 }
 
 /* The last vote of each other server that the node had got in its search. */

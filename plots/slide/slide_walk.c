@@ -3,6 +3,7 @@
 
 #include "plots/slide/slide_story.h"
 #include "protocol/vocabulary.h"
+#include "sim/record/queries.h"
 
 #define VISITS_MAX 120U
 #define NAMES_MAX 2U                   /* zxids and sessions that are taken from one line */
@@ -112,14 +113,8 @@ const struct message_row *story_message_of(const struct story *story, const stru
 
 const struct observation_row *story_last_said(const struct story *story, int32_t type, struct story_point at)
 {
-    for (guint i = story->record->observations->len; i-- > 0;) {
-        const struct observation_row *said = story_observation(story, i);
-        if ((int32_t)said->observation.type == type && (at.node < 0 || said->node == at.node) && said->seq <= at.seq &&
-            said->time_ns <= at.time_ns) {
-            return said;
-        }
-    }
-    return NULL;
+    const uint64_t before = at.seq == UINT64_MAX ? at.seq : at.seq + 1;
+    return last_observation(story->record, KINDS(type), at.node, (struct row_range){INT64_MIN, at.time_ns, 0, before});
 }
 
 /* ---- names ---- */

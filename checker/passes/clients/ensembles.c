@@ -151,9 +151,8 @@ static bool is_among(const GArray *reconfigurations, zxid_t version)
 
 static int32_t operation_of_proposal(const struct history *history, zxid_t zxid)
 {
-    for (guint i = 0; i < history->record->observations->len; i++) {
-        const struct observation_row *row = observation_at(history, i);
-        if (row->observation.type == OBSERVE_PROPOSED && row->proposed.zxid == zxid) {
+    EACH_OBSERVATION (row, history->record, KINDS(OBSERVE_PROPOSED), ANY_NODE, ANY_TIME) {
+        if (row->proposed.zxid == zxid) {
             int32_t index = history_request_of(history, row);
             return index != NO_INDEX && operation_at(history, index)->opcode == OP_RECONFIG ? index : NO_INDEX;
         }

@@ -343,10 +343,8 @@ static bool was_held_up(const struct record *record, const struct observation_ro
     if (first_session(record, KINDS(SESSION_CONNECTED), from->node, between_seqs(from->seq, until->seq)) != NULL) {
         return true;
     }
-    for (guint i = 0; i < record->operations->len; i++) {
-        const struct operation_row *row = record_operation_at(record, i);
-        if (row->client == from->node && row->invoked_seq > from->seq && row->returned_ns <= until->time_ns &&
-            row->returned_ns - row->invoked_ns > HELD_UP_NS) {
+    EACH_OPERATION (row, record, ANY_KIND, from->node, after_seq(from->seq)) {
+        if (row->returned_ns <= until->time_ns && row->returned_ns - row->invoked_ns > HELD_UP_NS) {
             return true;
         }
     }

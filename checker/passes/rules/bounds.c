@@ -209,11 +209,10 @@ static void note_refusals(const struct record *record, const struct expected *ex
 /* The first request that was waiting when the outage began, or that was sent during it. */
 static int64_t request_in(const struct record *record, const struct measurement *outage, bool is_of_writes)
 {
-    for (guint i = 0; i < record->operations->len; i++) {
-        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
-        if (row->parent == 0 && row->invoked_ns < outage->until_ns && request_end_ns(record, row) > outage->from_ns &&
+    EACH_OPERATION (row, record, ANY_KIND, ANY_NODE, up_to_ns(outage->until_ns - 1)) {
+        if (row->parent == 0 && request_end_ns(record, row) > outage->from_ns &&
             (!is_of_writes || operation_is_write(row))) {
-            return i;
+            return index_of_operation(record, row);
         }
     }
     return -1;

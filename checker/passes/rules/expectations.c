@@ -85,12 +85,12 @@ static bool is_left_behind(const struct record *record, zxid_t zxid)
     if (downtime_at_end(record, downtimes) == NULL) {
         return false;
     }
-    bool is_behind = false;
-    for (guint i = 0; i < record->observations->len && !is_behind; i++) {
-        const struct observation_row *row = &g_array_index(record->observations, struct observation_row, i);
-        is_behind = row->type == OBSERVE_DELIVERED && row->delivered.zxid > zxid;
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_DELIVERED), ANY_NODE, ANY_TIME) {
+        if (row->delivered.zxid > zxid) {
+            return true;
+        }
     }
-    return is_behind;
+    return false;
 }
 
 bool expectation_is_short(const struct expected *expected, double count)

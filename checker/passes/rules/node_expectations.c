@@ -83,10 +83,9 @@ static bool sets_watch(const struct record *record, const struct operation_row *
 /* Returns the client's last operation that set a watch on the path in time, or -1. */
 static int64_t last_watch(const struct record *record, int32_t client, const struct expected *expected)
 {
-    for (guint i = record->operations->len; i-- > 0;) {
-        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
-        if (row->client == client && sets_watch(record, row, expected)) {
-            return i;
+    EACH_OPERATION_BACKWARDS (row, record, ANY_KIND, client, ANY_TIME) {
+        if (sets_watch(record, row, expected)) {
+            return index_of_operation(record, row);
         }
     }
     return -1;

@@ -8,6 +8,7 @@
 #include "sim/base/text/order.h"
 #include "sim/base/text/printable.h"
 #include "sim/record/added_requests.h"
+#include "sim/record/queries.h"
 #include "sim/record/statements.h"
 
 #define NOTES_MAX 5U
@@ -110,9 +111,8 @@ GArray *stale_reads(const struct record *record)
 
 const struct operation_row *stale_reads_sync_before(const struct record *record, int32_t client, uint64_t seq)
 {
-    for (guint i = record->operations->len; i-- > 0;) {
-        const struct operation_row *row = record_operation_at(record, i);
-        if (row->client == client && row->opcode == OP_SYNC && row->outcome == OUTCOME_OK && row->invoked_seq < seq) {
+    EACH_OPERATION_BACKWARDS (row, record, KINDS(OP_SYNC), client, before_seq(seq)) {
+        if (row->outcome == OUTCOME_OK) {
             return row;
         }
     }

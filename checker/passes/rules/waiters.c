@@ -8,6 +8,7 @@
 #include "protocol/base/ensure.h"
 #include "protocol/wire/jute.h"
 #include "sim/record/own_words.h"
+#include "sim/record/queries.h"
 #include "sim/world/exit_words.h"
 
 #define STILL_NS INT64_C(500000000) /* a node that got a message later than this before the end may still answer */
@@ -147,10 +148,8 @@ static const struct message_row *message_at(const struct record *record, guint i
 
 static const struct operation_row *open_request(const struct record *record, int32_t node)
 {
-    for (guint i = 0; i < record->operations->len; i++) {
-        const struct operation_row *row = record_operation_at(record, i);
-        if (row->client == node && operation_is_users(row) && row->returned_ns == RECORD_NEVER &&
-            !operation_is_abandoned(record, row)) {
+    EACH_OPERATION (row, record, ANY_KIND, node, ANY_TIME) {
+        if (operation_is_users(row) && row->returned_ns == RECORD_NEVER && !operation_is_abandoned(record, row)) {
             return row;
         }
     }

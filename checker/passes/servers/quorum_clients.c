@@ -9,6 +9,7 @@
 #include "checker/passes/servers/quorum.h"
 #include "protocol/client/client.h"
 #include "protocol/wire/op.h"
+#include "sim/record/queries.h"
 
 #define MS ((int64_t)NS_PER_MS)
 #define PAUSE_NS (1100 * MS)  /* at most, before a client dials */
@@ -209,12 +210,9 @@ static int64_t admits_from_ns(const struct quorum_pass *pass, uint64_t id, int64
     if (seen == 0 || server->leader == (int64_t)id) {
         return server->steady_ns;
     }
-    for (guint i = 0; i < pass->history->record->observations->len; i++) {
-        const struct observation_row *row = observation_at(pass->history, i);
-        const struct observation *said = &row->observation;
-        bool has_it = (said->type == OBSERVE_FOLLOWING && said->following.zxid >= seen) ||
-                      (said->type == OBSERVE_DELIVERED && said->delivered.zxid >= seen);
-        if (has_it && row->node == server->node && row->time_ns >= server->role_ns) {
+    EACH_OBSERVATION (row, pass->history->record, KINDS(OBSERVE_FOLLOWING, OBSERVE_DELIVERED), server->node,
+                      since_ns(server->role_ns)) {
+        if ((row->type == OBSERVE_FOLLOWING ? row->following.zxid : row->delivered.zxid) >= seen) {
             return MAX(server->steady_ns, row->time_ns);
         }
     }

@@ -29,9 +29,8 @@ static const struct scenario_fault *fault_at(const struct run *run, guint index)
 /* Whether a write was sent and acknowledged within that time. */
 static bool writes_between(const struct record *record, int64_t from_ns, int64_t until_ns)
 {
-    for (guint i = 0; i < record->operations->len; i++) {
-        const struct operation_row *row = &g_array_index(record->operations, struct operation_row, i);
-        if (row->invoked_ns >= from_ns && row->returned_ns <= until_ns && outage_is_ended_by_write(row)) {
+    EACH_OPERATION (row, record, ANY_KIND, ANY_NODE, since_ns(from_ns)) {
+        if (row->returned_ns <= until_ns && outage_is_ended_by_write(row)) {
             return true;
         }
     }

@@ -3,6 +3,7 @@
 #include "checker/drivers/expect/expect.h"
 #include "checker/passes/programs/inspect.h"
 #include "protocol/base/ensure.h"
+#include "sim/record/queries.h"
 #include "sim/run/deadlock.h"
 #include "sim/syntax/scenario_editor.h"
 
@@ -108,8 +109,8 @@ static bool is_progress_in_doubt(const struct record *record)
 
 static bool has_fact(const struct record *record, enum fact_kind kind)
 {
-    for (guint i = 0; i < record->observations->len; i++) {
-        if (fact_is(record_observation_at(record, i), kind)) {
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_PROGRAM_FACT), ANY_NODE, ANY_TIME) {
+        if (fact_is(row, kind)) {
             return true;
         }
     }

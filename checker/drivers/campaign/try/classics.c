@@ -41,13 +41,13 @@ static void follow_expiry(const struct record *record, const struct observation_
 
 static bool has_unanswered_request(const struct record *record, const struct fault_row *loss)
 {
-    bool has = false;
-    for (guint i = 0; i < record->operations->len && !has; i++) {
-        const struct operation_row *row = record_operation_at(record, i);
-        has = row->invoked_ns >= loss->time_ns && row->returned_ns != RECORD_NEVER && !operation_is_answered(row) &&
-              node_ranges_have(record, loss->a, row->client);
+    EACH_OPERATION (row, record, ANY_KIND, ANY_NODE, since_ns(loss->time_ns)) {
+        if (row->returned_ns != RECORD_NEVER && !operation_is_answered(row) &&
+            node_ranges_have(record, loss->a, row->client)) {
+            return true;
+        }
     }
-    return has;
+    return false;
 }
 
 void classics_write_notes(const struct record *record, GString *out)
