@@ -559,6 +559,17 @@ static bool found_election(const struct scene *scene, const char *words)
     return found(scene, name);
 }
 
+static bool are_followers_cut_off(const struct scene *scene, guint leader)
+{
+    for (guint i = 0; i < scene->servers->len; i++) {
+        const guint node = server_at(scene, i);
+        if (node != leader && scene->timeline->nodes[node].serves && !is_cut(scene, leader, node)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool lacks_leader(const struct scene *scene)
 {
     const struct timeline *timeline = scene->timeline;
@@ -591,10 +602,17 @@ static bool lacks_leader(const struct scene *scene)
             return found_election(scene, scene->servers->len == 1 ? "did not serve yet"
                                                                   : "the election of another had not ended");
         }
+        /* The end of a process closes its connections, which tells the followers at once. */
+        const bool is_hidden = !fault_is(kind, FAULT_LOSES_POWER) && are_followers_cut_off(scene, leader);
+        if (is_hidden) {
+            say(scene, " while ");
+            say_blocker(scene, links_of(scene, leader));
+            say(scene, " cut it off");
+        }
         if (!say_waiting(scene)) {
             say_also(scene, "its followers had not noticed");
         }
-        return found(scene, "node-down");
+        return found(scene, is_hidden ? "partition" : "node-down");
     }
     if (leader_is_out_of_reach(scene, leader)) {
         return true;
@@ -632,19 +650,19 @@ static bool is_waiting(const struct scene *scene, guint node)
     return scene->outage->asks[node] && fitness_of(scene, node) != FIT_DOWN;
 }
 
-static bool clients_are_away(const struct scene *scene)
+static bool clients_are_away(const struct scene *scene, bool counts_pauses)
 {
     guint count = scene->timeline->record->nodes->len, paused = 0;
     unsigned states = 0;
     for (guint node = 0; node < count; node++) {
-        if (is_waiting(scene, node) && is_running(scene, node) && reaches_quorum(scene, node)) {
+        if (is_waiting(scene, node) && (!counts_pauses || is_running(scene, node)) && reaches_quorum(scene, node)) {
             return false;
         }
     }
     for (guint node = 0; node < count; node++) {
         if (is_waiting(scene, node)) {
             blame(scene, node);
-            paused += !is_running(scene, node);
+            paused += counts_pauses && !is_running(scene, node);
             states |= links_of(scene, node);
         }
     }
@@ -879,8 +897,10 @@ struct obstacle obstacle_at(const struct timeline *timeline, const struct outage
                           running,
                           0};
     choose_servers(&scene);
-    if (scene.servers->len > 0 && !lacks_quorum(&scene) && !clients_are_away(&scene) && scene.is_zookeeper &&
-        !learners_are_in_backoff(&scene, false) && !lacks_leader(&scene) && !own_servers_fail(&scene) &&
+    /* A paused client asks nothing new, so its pause is the cause only if the servers could have answered. */
+    if (scene.servers->len > 0 && !lacks_quorum(&scene) && !clients_are_away(&scene, false) &&
+        !(scene.is_zookeeper && (learners_are_in_backoff(&scene, false) || lacks_leader(&scene))) &&
+        !clients_are_away(&scene, true) && scene.is_zookeeper && !own_servers_fail(&scene) &&
         !leader_is_blackholed(&scene) && !clients_are_blackholed(&scene) && !learners_are_in_backoff(&scene, true) &&
         !clients_lose_packets(&scene) && !clients_are_turned_away(&scene)) {
         blame_held_threads(&scene);

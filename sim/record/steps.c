@@ -54,7 +54,7 @@ const struct step_row *timer_that_prompted(const struct record *record, uint64_t
     const struct step_row *origin = step_origin(record, step_that_made(record, seq));
     const bool does =
         origin != NULL && origin->input == STEP_TIMER &&
-        (timer == TIMER_NONE || bytes_equal(record_octets(record, origin->name), bytes_of(timer_name(timer))));
+        (timer == TIMER_NONE || bytes_equal(record_octets(record, origin->name), bytes_of(timer_name((int32_t)timer))));
     return does ? origin : NULL;
 }
 

@@ -15,7 +15,7 @@ from harness import check, run_tests, volume
 from programs import FOLDER, call
 
 FIRST, LAST = (int(end) for end in os.environ.get("ZKSIM_DRAWS", f"1..{volume(40, 300)}").split(".."))
-CONFIRMED_PERCENT = 90
+CONFIRMED_PERCENT = 95
 LEAST_NS = 300_000_000
 FAULTS = ["crash leader for {d}", "kill leader for {d}", "crash server {s} {t} for {d}", "pause leader for {d}",
           "pause clients for {d}", "isolate leader for {d}", "isolate server {s} {t} for {d}",

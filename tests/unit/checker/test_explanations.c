@@ -178,6 +178,14 @@ static void an_outage_has_the_fault_that_stood_in_the_way(void)
                                     "= 10 s (9.974 s); no waiting client had a connection (5.490 s)"},
         {"at 2s isolate client-1 for 3s\n", "client-1 was cut off from every server of the quorum"},
         {"at 2s disk-stall 1 3s\nat 2s disk-stall 2 3s\n", "server-1 and server-2 had stalled disks"},
+        {"at 2s clog leader -> rest for 20s\nat 2100ms crash 3\n",
+         "the leader server-3 had crashed while a partition cut it off, and its followers waited for syncLimit x "
+         "tickTime = 10 s (9.890 s); no waiting client had a connection (5.490 s)"},
+        {"at 2s isolate 3 for 20s\nat 3s pause client-1 for 8s\n",
+         "a partition cut the leader server-3 off from its quorum, and its followers waited for syncLimit x tickTime = "
+         "10 s (9.974 s); no waiting client had a connection (5.490 s)"},
+        {"at 2s isolate client-1 for 4s\nat 2500ms pause client-1 for 3s\n",
+         "client-1 was cut off from every server of the quorum (3.985 s)"},
         {"", "longest outage: none"},
         {NULL, NULL},
     };

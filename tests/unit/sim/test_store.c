@@ -440,7 +440,7 @@ static void every_view_can_be_queried(void)
     static const char *const views[] = {"v_run",          "v_operations", "v_session_changes", "v_sessions",
                                         "v_watch_events", "v_leaders",    "v_faults",          "v_observations",
                                         "v_messages",     "v_disk",       "v_timeline",        "v_verdicts",
-                                        "v_lost_watches", "v_rules",      "v_variables"};
+                                        "v_lost_watches", "v_rules",      "v_variables",       "v_causes"};
     char *path = scratch_file();
     struct record *record = random_record(5, 20);
     write_file(path, record);
