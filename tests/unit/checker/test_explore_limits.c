@@ -221,7 +221,8 @@ static void a_state_in_which_too_much_can_happen_ends_loudly(void)
     struct search_options options = {.jobs = 1};
     struct simulation_options nodes = {.seed = 1};
     struct explore_plan plan = scenario->explore;
-    struct explorer *explorer = explorer_open(scenario, &nodes, &plan, &options, &no_files, NULL);
+    const struct search_options walks = {.jobs = 1, .order = ORDER_WALK}; /* leave addresses for a second search */
+    struct explorer *explorer = explorer_open(scenario, &nodes, &plan, &walks, &no_files, NULL);
     CU_ASSERT_PTR_NOT_NULL_FATAL(explorer);
     struct space_event events[SPACE_EVENTS_MAX];
     struct space_sight sight = {0};
