@@ -76,7 +76,7 @@ static const char *reason_of_timeout(struct lesson_builder *builder, const struc
     return commits ? words_of(builder, "%s, and take" S " the silence for a crash", silence) : silence;
 }
 
-/* Returns NULL if the site's last input explains nothing. */
+/* Returns NULL if the input that prompted the write explains nothing. */
 static const char *reason_of_decision(struct lesson_builder *builder, const struct site *site, bool commits)
 {
     if (site->timeout != NULL) {
@@ -173,13 +173,35 @@ static void tell_recovered(struct lesson_builder *builder, struct site *site, co
     }
 }
 
-/* What arrives while a site writes has no part in the reason. */
+/* A site puts off what arrives while it writes.  If all of that has one type, returns the first, or a vote of no. */
+static const struct message_row *message_put_off(const struct record *record, const struct step_row *written)
+{
+    const struct message_row *chosen = NULL;
+    struct commit_message first = {0}, message;
+    for (const struct step_row *step = step_cause(record, written); step != NULL && ++step < written;) {
+        const struct message_row *row = step->node == written->node ? step_message(record, step) : NULL;
+        if (row == NULL || !commit_message_read(record_octets(record, row->octets), &message)) {
+            continue;
+        }
+        if (chosen != NULL && message.type != first.type) {
+            return NULL;
+        }
+        if (chosen == NULL || (message.type == COMMIT_VOTE && message.value < first.value)) {
+            chosen = row;
+            first = message;
+        }
+    }
+    return chosen;
+}
+
+/* What arrives during the write itself has no part in the reason. */
 static struct site site_at_write(const struct lesson_builder *builder, const struct site *now,
                                  const struct observation_row *said)
 {
     const struct record *record = builder->record;
     const struct step_row *origin = step_origin(record, step_that_made(record, said->seq));
-    const struct message_row *heard = step_message(record, origin);
+    const struct message_row *heard =
+        origin != NULL && origin->input == STEP_DISK ? message_put_off(record, origin) : step_message(record, origin);
     struct site then = *now;
     if (heard != NULL && commit_message_read(record_octets(record, heard->octets), &then.heard)) {
         then.heard_node = UINT64_C(1) << (heard->from & 63);

@@ -95,6 +95,12 @@ def test_a_prepared_site_that_is_alone_says_why_it_commits(folder):
     in_order(lesson, "A has had no answer", "It is prepared", "so it commits")
 
 
+def test_a_decision_that_came_during_a_write_is_still_the_reason(folder):
+    lesson = told(folder, "atomic-commit 2pc coordinator=coordinator participants=A,B no=B\n"
+                          "at 0.9s disk-stall A 500ms\nrun for 5s\n")
+    in_order(lesson, "A learns the decision from coordinator, so it aborts")
+
+
 def test_the_end_of_the_run_is_no_lack_of_a_majority():
     with serving("recipes/stale-read") as server:
         lesson = server.lesson({"kind": "remove-all"}, {"kind": "cut-off", "time": 7000300, "nodes": ["server 3"]},
