@@ -139,7 +139,7 @@ struct finding {
     const char *bug;          /* the name of the known bug of Apache's server that explains it, or NULL */
     const char *path;         /* of the znode that it is about, where the evidence does not tell; or NULL */
     const char *trait;        /* what reruns must show as well, although it is no part of the signature; or NULL */
-    const char *obstacle;     /* the name of what held up its wait for longest (timeline/outage_cause.h), or NULL */
+    const char *obstacle;     /* the name of what held up its wait for longest (explanations/outage_cause.h), or NULL */
     const char *promise;      /* what the broken query demands, in the words of its author; or NULL */
     int32_t bug_step;         /* the index of the evidence that shows the known bug, or -1 */
     struct finding_wait wait; /* has no length if the finding is about something else */

@@ -559,15 +559,20 @@ static bool found_election(const struct scene *scene, const char *words)
     return found(scene, name);
 }
 
-static bool are_followers_cut_off(const struct scene *scene, guint leader)
+/* The end of a process closes its connections, which tells the followers at once.  Returns the states of the links that
+ * kept this from followers which a quorum needs, or 0. */
+static unsigned cuts_that_hid_end(const struct scene *scene, guint leader)
 {
+    uint64_t voters = 0;
+    unsigned states = 0;
     for (guint i = 0; i < scene->servers->len; i++) {
-        const guint node = server_at(scene, i);
-        if (node != leader && scene->timeline->nodes[node].serves && !is_cut(scene, leader, node)) {
-            return false;
+        const struct node_condition *node = &scene->timeline->nodes[server_at(scene, i)];
+        if (node->serves && (node->link_at_leader_end & LINK_CUT) != 0) {
+            voters |= electorate_bit(row_of(scene, server_at(scene, i)));
+            states |= node->link_at_leader_end;
         }
     }
-    return true;
+    return voters != 0 && are_needed(scene, voters | electorate_bit(row_of(scene, leader))) ? states : 0;
 }
 
 static bool lacks_leader(const struct scene *scene)
@@ -602,17 +607,16 @@ static bool lacks_leader(const struct scene *scene)
             return found_election(scene, scene->servers->len == 1 ? "did not serve yet"
                                                                   : "the election of another had not ended");
         }
-        /* The end of a process closes its connections, which tells the followers at once. */
-        const bool is_hidden = !fault_is(kind, FAULT_LOSES_POWER) && are_followers_cut_off(scene, leader);
-        if (is_hidden) {
+        const unsigned cuts = fault_is(kind, FAULT_LOSES_POWER) ? 0 : cuts_that_hid_end(scene, leader);
+        if (cuts != 0) {
             say(scene, " while ");
-            say_blocker(scene, links_of(scene, leader));
+            say_blocker(scene, cuts);
             say(scene, " cut it off");
         }
         if (!say_waiting(scene)) {
             say_also(scene, "its followers had not noticed");
         }
-        return found(scene, is_hidden ? "partition" : "node-down");
+        return found(scene, cuts != 0 ? "partition" : "node-down");
     }
     if (leader_is_out_of_reach(scene, leader)) {
         return true;
@@ -883,6 +887,12 @@ static void choose_servers(const struct scene *scene)
     }
 }
 
+static bool servers_cannot_answer(const struct scene *scene)
+{
+    return learners_are_in_backoff(scene, false) || lacks_leader(scene) || own_servers_fail(scene) ||
+           leader_is_blackholed(scene) || clients_are_blackholed(scene) || learners_are_in_backoff(scene, true);
+}
+
 struct obstacle obstacle_at(const struct timeline *timeline, const struct outage *outage, const GArray *running,
                             int64_t now_ns)
 {
@@ -899,10 +909,8 @@ struct obstacle obstacle_at(const struct timeline *timeline, const struct outage
     choose_servers(&scene);
     /* A paused client asks nothing new, so its pause is the cause only if the servers could have answered. */
     if (scene.servers->len > 0 && !lacks_quorum(&scene) && !clients_are_away(&scene, false) &&
-        !(scene.is_zookeeper && (learners_are_in_backoff(&scene, false) || lacks_leader(&scene))) &&
-        !clients_are_away(&scene, true) && scene.is_zookeeper && !own_servers_fail(&scene) &&
-        !leader_is_blackholed(&scene) && !clients_are_blackholed(&scene) && !learners_are_in_backoff(&scene, true) &&
-        !clients_lose_packets(&scene) && !clients_are_turned_away(&scene)) {
+        !(scene.is_zookeeper && servers_cannot_answer(&scene)) && !clients_are_away(&scene, true) &&
+        scene.is_zookeeper && !clients_lose_packets(&scene) && !clients_are_turned_away(&scene)) {
         blame_held_threads(&scene);
     }
     g_array_free(scene.servers, TRUE);

@@ -1,11 +1,14 @@
 /* obstacle.h -- What keeps the clients of an outage from being answered at one instant.
  *
- * The first of these that applies: no quorum is up, loaded, awake, connected or able to write; the clients reach
- * none of it; TCP's backoff keeps learners from their leader; the leader is out of reach, or there is none; the clients
- * are paused; each client's own server is down, paused or cut off; a blackhole has silenced the
- * connections of the leader or of the clients; lost packets hold those up; the clients are refused for having seen a
- * later zxid.  Each is enough by itself.  What only
- * may delay an answer, such as a slow link, is no obstacle.  Nor is a lost majority of one's own protocol, whose quorums are not known.
+ * The first of these that applies:
+ * - no quorum is up, loaded, awake, connected or able to write, or the clients reach none of it;
+ * - TCP's backoff keeps learners from their leader; the leader is out of reach, or there is none;
+ * - each client's own server is down, paused or cut off;
+ * - a blackhole has silenced the connections of the leader or of the clients, or lost packets hold up the leader's;
+ * - the clients are paused, lost packets hold up their requests, or they are refused for having seen a later zxid.
+ *
+ * What only may delay an answer, such as a slow link, is no obstacle.  Nor is a lost majority of one's own protocol,
+ * whose quorums are not known.
  */
 #ifndef CHECKER_EXPLANATIONS_OBSTACLE_H
 #define CHECKER_EXPLANATIONS_OBSTACLE_H

@@ -1,7 +1,6 @@
 #include "checker/explanations/outage_text.h"
 
 #include "checker/history/history.h"
-#include "checker/history/requests.h"
 #include "sim/base/text/json.h"
 #include "sim/record/queries.h"
 #include "sim/record/statements.h"

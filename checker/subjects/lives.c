@@ -5,7 +5,6 @@
 #include "checker/subjects/standing.h"
 #include "checker/timeline/timeline.h"
 #include "protocol/node.h"
-#include "protocol/wire/jute.h"
 #include "protocol/wire/op.h"
 #include "sim/record/queries.h"
 
@@ -212,8 +211,11 @@ const char *znode_telling_child(const struct effects *effects, const char *paren
 static const struct operation_row *last_answer(const struct record *record, int32_t client, int64_t time_ns,
                                                bool is_own)
 {
+    if (client == ANY_NODE) {
+        return NULL;
+    }
     EACH_OPERATION_BACKWARDS (row, record, ANY_KIND, client, ANY_TIME) {
-        if (client != ANY_NODE && row->parent == 0 && row->opcode != OP_CLOSE_SESSION && row->returned_ns <= time_ns &&
+        if (row->parent == 0 && row->opcode != OP_CLOSE_SESSION && row->returned_ns <= time_ns &&
             !(is_own && standing_is_housekeeping(record, row))) {
             return row;
         }

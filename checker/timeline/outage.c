@@ -9,7 +9,6 @@
 #include "protocol/wire/op.h"
 #include "sim/base/text/order.h"
 #include "sim/record/queries.h"
-#include "sim/world/fault.h"
 
 #define MS ((int64_t)NS_PER_MS)
 #define BETWEEN_LOSSES_NS (10000 * MS)

@@ -119,6 +119,9 @@ static void end_role(struct timeline *timeline, int32_t node, const struct fault
     if (node == timeline->leader && timeline->leader_end == NULL && timeline->leader_resignation == NULL) {
         timeline->leader_end = end;
         timeline->leader_resignation = resignation;
+        for (guint i = 0; (guint)node < timeline->links.count && i < timeline->links.count; i++) {
+            timeline->nodes[i].link_at_leader_end = links_state(&timeline->links, (guint)node, i);
+        }
     }
     end_backoffs(timeline, (guint)node, end != NULL);
     timeline->nodes[node].serves = false;

@@ -27,6 +27,7 @@ struct node_condition {
     const struct observation_row *unloadable; /* why this process, or the last one, cannot load its data; or NULL */
     const struct observation_row *vote;       /* its last OBSERVE_LOOKING, until it has elected somebody */
     const struct observation_row *refusal;    /* of a client: its last OBSERVE_TURNED_AWAY in its present state */
+    unsigned link_at_leader_end;              /* the state of the way from the leader when that one ended its role */
     int32_t server;                           /* of a client that is connected, or else -1 */
 };
 

@@ -3,7 +3,6 @@
 
 #include "checker/explanations/own_requests.h"
 #include "checker/history/explain.h"
-#include "checker/history/requests.h"
 #include "plots/diagram/diagram.h"
 #include "protocol/base/text.h"
 #include "protocol/wire/op.h"

@@ -186,6 +186,17 @@ static void an_outage_has_the_fault_that_stood_in_the_way(void)
          "10 s (9.974 s); no waiting client had a connection (5.490 s)"},
         {"at 2s isolate client-1 for 4s\nat 2500ms pause client-1 for 3s\n",
          "client-1 was cut off from every server of the quorum (3.985 s)"},
+        {"at 2s loss 3 | 1 2 100%\nat 2100ms crash 3\nat 4s isolate 3\n",
+         "the leader server-3 had crashed, and its followers waited for syncLimit x tickTime = 10 s (9.890 s); no "
+         "waiting client had a connection (5.490 s)"},
+        {"at 2s blackhole 3 | 1 2\nat 3s pause client-1 for 8s\n",
+         "a firewall had silenced the connections between the leader server-3 and its quorum, and its followers waited "
+         "for syncLimit x tickTime = 10 s"},
+        {"at 2s pause 2 for 20s\nat 2500ms pause client-1 for 6s\n",
+         "clients were connected to server-2, which was paused"},
+        {"observers 1\nat 2s pause 4\nat 2s partition 3 | 1 2 for 20s\nat 2100ms crash 3\n",
+         "the leader server-3 had crashed while a partition cut it off, and its followers waited for syncLimit x "
+         "tickTime = 10 s (9.876 s); no waiting client had a connection (3.579 s)"},
         {"", "longest outage: none"},
         {NULL, NULL},
     };
