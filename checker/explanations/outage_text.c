@@ -27,7 +27,7 @@ static struct outage_causes *explain(const struct demand *demand, int32_t client
     return outage_causes_new(demand->record, &outage);
 }
 
-/* Fills `outage`, which has no length if nobody waited.  Returns its causes, or NULL if it does not count as an outage. */
+/* Fills `outage`, which has no length if nobody waited.  Returns its causes, or NULL if it is no outage. */
 static struct outage_causes *find(const struct record *record, struct outage *outage)
 {
     struct demand demand;
