@@ -3,6 +3,7 @@
 #include "checker/drivers/expect/expect.h"
 #include "checker/guarantee.h"
 #include "sim/base/text/printable.h"
+#include "sim/scenario/scenario_chaos.h"
 #include "sim/syntax/data_comments.h"
 #include "sim/syntax/scenario_editor.h"
 
@@ -30,17 +31,25 @@ static uint64_t remove_missed(struct scenario_editor *editor, const struct scena
     return expected;
 }
 
-char *saved_what_if(const struct scenario *scenario, const struct record *record, const char *title,
-                    const char *command)
+static void fit_expectations(struct scenario_editor *editor, const struct scenario *scenario,
+                             const struct record *record)
 {
-    g_autofree char *absolute = scenario_plugins_text(scenario);
-    struct scenario_editor *editor = editor_new(absolute);
     uint64_t expected = remove_missed(editor, scenario, record);
     for (enum guarantee_id id = 0; id < GUARANTEE_COUNT; id++) {
         const struct verdict_row *row = verdict_named(record, guarantee_info(id)->name);
         if (row != NULL && row->verdict == VERDICT_VIOLATED && (expected >> id & 1) == 0) {
             editor_add(editor, "expect   violated %s", guarantee_info(id)->name);
         }
+    }
+}
+
+char *saved_what_if(const struct scenario *scenario, const struct record *record, const char *title,
+                    const char *command)
+{
+    g_autofree char *absolute = scenario_plugins_text(scenario);
+    struct scenario_editor *editor = editor_new(absolute);
+    if (!scenario_chaos_heeds_expectations(scenario)) {
+        fit_expectations(editor, scenario, record);
     }
     g_autofree char *edited = editor_finish(editor);
     g_autofree char *plain = comments_remove_prose(edited);
