@@ -32,6 +32,9 @@ static const char *words_of_node_fault(struct lesson_builder *builder, const str
         return words_of(builder, "The disk" AS("", "s") " of " WHO " stall" S " for %s",
                         words_of_duration(builder, fault->value));
     case FAULT_CLOCK_DRIFT:
+        if (fault->is_end) {
+            return "The clock" AS("", "s") " of " WHO " run" S " at the right speed again";
+        }
         return words_of(builder, "The clock" AS("", "s") " of " WHO " now run" S " %g%% too %s",
                         (double)ABS(fault->value) / 1e4, fault->value < 0 ? "slow" : "fast");
     case FAULT_CLOCK_JUMP:
@@ -114,7 +117,12 @@ void tell_faults(struct lesson_builder *builder)
         struct proposal proposal = {step.time_ns, step.seq, step.node, weight_of(builder, fault), .look = STEP_FAULT};
         const char *words = step.node < 0 ? NULL : words_of_node_fault(builder, fault);
         words = words != NULL ? words : words_of_network_fault(builder, fault, &timeline->links);
-        if (words == NULL) {
+        if (words == NULL && fault->is_end && !fault_info((enum fault_kind)fault->kind)->is_end) {
+            words = words_of(builder, "The fault '%s' ends %s", fault_info((enum fault_kind)fault->kind)->name,
+                             step.node >= 0 ? "at " WHO
+                                            : words_of(builder, "between %s and %s", words_of_set(builder, fault->a),
+                                                       words_of_set(builder, fault->b)));
+        } else if (words == NULL) {
             words = words_of(builder, "%s: %s",
                              words_taken(builder, diagram_describe_fault_briefly(builder->record, fault)),
                              fault_info((enum fault_kind)fault->kind)->description);

@@ -380,6 +380,7 @@ static void tell_fault(struct builder *builder, const struct fault_row *row)
     struct life *life = &builder->lives[row->node];
     if (fault_ends_process(row->kind)) {
         tell_peer(builder, row->node, -1);
+        tell(builder, row->node, PAGE_FIELD_ELECTED, 0);
     } else if (row->kind == FAULT_RESTART && life->has_states) {
         *life = (struct life){.has_states = true};
         tell_own_state(builder, row->node, builder->own_states.first);

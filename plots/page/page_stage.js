@@ -47,7 +47,8 @@ function roleWordings(node, time) {
         return leader === nodes[node].name ? ["is elected", "elected"] : [`joins ${leader}`, "joins"];
     }
     if (data.places[node] === IN_RING) {
-        return [roleWithTerm(node, time, ""), belief(node, ROLE, time), look === "usual" ? "" : look];
+        return [roleWithTerm(node, time, ""), belief(node, ROLE, time),
+                look === "prepared" ? belief(node, ROLE, time).replace("prepared ", "") : look === "usual" ? "" : look];
     }
     const watched = spansOf(node, WATCHES, time).map(({text}) => watchedNames.get(text)).filter(Boolean).pop();
     const session = belief(node, SESSION, time);
