@@ -44,6 +44,23 @@ static const char *expected_name(const struct scenario *scenario, const struct r
     return NULL;
 }
 
+/* The other lines `expect` that the run misses, as sentences in a new string; NULL if there is none. */
+static char *missed_expectations(const struct scenario *scenario, const struct record *record, const char *told)
+{
+    GString *text = g_string_new(NULL);
+    for (guint i = 0; i < scenario->expectations->len; i++) {
+        struct expectation_result result = expectation_result(scenario, record, i);
+        const char *name = g_array_index(scenario->expectations, struct expectation, i).name;
+        if (result.end == EXPECTATION_IS_MISSED && (told == NULL || name != told)) {
+            g_string_append_printf(text, "%sIt misses 'expect %s': %s.", text->len > 0 ? " " : "", result.line,
+                                   result.seen);
+        }
+        g_free(result.line);
+        g_free(result.seen);
+    }
+    return g_string_free(text, text->len == 0);
+}
+
 static struct page_heading heading_of_violation(const struct record *record, const struct verdict_row *violation,
                                                 bool is_expected)
 {
@@ -215,8 +232,17 @@ void page_add(GString *out, const struct record *record, const char *repeat, con
     const struct verdict_row *violation = diagnosis_violation(record, diagnosis);
     const char *missed = expected_name(scenario, record, false);
     bool is_expected = missed == NULL && expected_name(scenario, record, true) != NULL;
-    struct page_heading heading =
-        violation != NULL ? heading_of_violation(record, violation, is_expected) : heading_of_peace(record, missed);
+    g_autofree char *others = violation == NULL || is_expected ? missed_expectations(scenario, record, missed) : NULL;
+    struct page_heading heading = violation != NULL
+                                      ? heading_of_violation(record, violation, is_expected && others == NULL)
+                                      : heading_of_peace(record, missed);
+    if (violation == NULL && (missed != NULL || others != NULL)) {
+        heading.verdict = g_strdup("This run is NOT as expected");
+    }
+    if (others != NULL) {
+        g_autofree char *also = heading.also;
+        heading.also = g_strjoin(" ", others, also, NULL);
+    }
     heading.diagnosis = diagnosis;
     add_page(out, record, violation, &heading, scenario->title, repeat);
     heading_clear(&heading);

@@ -33,6 +33,8 @@
  * @property {string} end  "well", "trouble" or "violation"
  * @property {?string} price
  * @property {string} verdict
+ * @property {?string} result  the last line of `zksim run`, unless the lesson is the gallery's
+ * @property {string} seed
  * @property {Step[]} steps
  * @property {Record<string, [string, string]>} entries  whole and brief, by column, term and variant
  * @property {number} greatestValue  of the numbers that they write

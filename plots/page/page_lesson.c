@@ -330,10 +330,25 @@ struct lesson *page_lesson_tell(const struct page_lesson *page)
     return lesson;
 }
 
-char *page_lesson_json(const struct page_lesson *page)
+/* A run that fails on the command line gets no tick.  The gallery's cures are meant to miss `expect violated`, and so
+ * may a user's changes to its lessons. */
+static void add_result(GString *json, const struct page_lesson *page, enum lesson_end end)
 {
     static const char *const ends[] = {
         [LESSON_ENDS_WELL] = "well", [LESSON_ENDS_IN_TROUBLE] = "trouble", [LESSON_ENDS_IN_VIOLATION] = "violation"};
+    struct check_outcome outcome = {0};
+    const bool fails = !judge(page->scenario, page->record, &outcome);
+    const bool is_own = page->guarantee == NULL;
+    g_autofree char *result = is_own ? judge_conclusion(page->record, &outcome) : NULL;
+    g_autofree char *seed = g_strdup_printf("%" G_GUINT64_FORMAT, page->record->run.seed);
+    json_string(json, "end", ends[is_own && fails && end == LESSON_ENDS_WELL ? LESSON_ENDS_IN_TROUBLE : end]);
+    json_string(json, "result", result);
+    json_string(json, "seed", seed);
+    outcome_clear(&outcome);
+}
+
+char *page_lesson_json(const struct page_lesson *page)
+{
     const struct record *record = page->record;
     const struct lesson_order order = order_of(page);
     g_autoptr(owned_lesson) lesson = page_lesson_tell(page);
@@ -347,7 +362,7 @@ char *page_lesson_json(const struct page_lesson *page)
     json_int(json, "until", page->scenario->run_for_ns / NS_PER_US);
     json_bool(json, "hidesEnd", page->guarantee != NULL);
     json_string(json, "headline", lesson->headline);
-    json_string(json, "end", ends[lesson->end]);
+    add_result(json, page, lesson->end);
     json_string(json, "price", lesson->price);
     json_string(json, "verdict", verdict);
     add_steps(json, lesson);

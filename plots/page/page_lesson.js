@@ -236,7 +236,8 @@ const outcome = element("div", {id: "outcome", class: `ends-${lesson.end}`, role
     element("p", {id: "headline", class: lesson.headline.length > 60 ? "is-long" : ""},
             `${{well: "✓", trouble: "⚠", violation: "✗"}[lesson.end]} ${lesson.headline}`),
     element("p", {}, ...lesson.price === null ? [] : [element("b", {id: "price"}, `The price: ${lesson.price}. `)],
-            element("span", {id: "verdict"}, lesson.verdict)));
+            element("span", {id: "verdict"}, lesson.verdict)),
+    ...lesson.result === null ? [] : [element("p", {id: "result"}, `Result: ${lesson.result}`)]);
 const otherLink = document.getElementById("other");
 if (otherLink && !document.querySelector(".of-cure")) {
     outcome.append(namedButton("to-cure", "See the cure ▶", () => otherLink.click()));

@@ -96,7 +96,8 @@ function scenarioLine({line, words, isRemoved, isExpectation}) {
 }
 
 const scenarioPanel = element("div", {id: "scenario", tabindex: 0, role: "group", "aria-label": "The scenario"},
-                              ...lesson.lines.flatMap(scenarioLine));
+                              ...lesson.lines.flatMap(scenarioLine),
+                              element("p", {id: "identity"}, `seed ${lesson.seed}, digest ${lesson.digest}`));
 
 /* ---- one of them at a time ---- */
 

@@ -101,6 +101,27 @@ def test_a_decision_that_came_during_a_write_is_still_the_reason(folder):
     in_order(lesson, "A learns the decision from coordinator, so it aborts")
 
 
+def test_the_result_is_that_of_the_command_line(folder):
+    for line in ("", "expect observed blocked", "expect violated ac-agreement"):
+        end = "trouble" if line else "well"
+        lesson = told(folder, f"atomic-commit 2pc coordinator=TM participants=A,B\nrun for 5s\n{line}\n")
+        done = subprocess.run([ZKSIM, "run", "told.scn", "--report", "told.html"], cwd=folder, capture_output=True,
+                              text=True, check=False)
+        check(lesson["end"] == end and lesson["result"] in done.stdout.splitlines(), (lesson["result"], done.stdout))
+        check(("is NOT as expected" in Path(folder, "told.html").read_text()) == bool(line), line)
+
+
+def test_a_saved_run_of_chaos_has_the_same_digest(folder):
+    options = ("--seed", "30", "--flaw", "zk-4712")
+    with serving("chaos", *options) as server:
+        lesson = server.lesson()
+    Path(folder, "what-if.scn").write_text(lesson["changes"]["saved"])
+    done = subprocess.run([ZKSIM, *lesson["changes"]["command"].split()[1:]], cwd=folder, capture_output=True,
+                          text=True, check=False)
+    check(lesson["digest"] in done.stdout, (lesson["digest"], done))
+    check(not re.search(r" 0% too|100%: every step", story(lesson)), story(lesson))
+
+
 def test_the_end_of_the_run_is_no_lack_of_a_majority():
     with serving("recipes/stale-read") as server:
         lesson = server.lesson({"kind": "remove-all"}, {"kind": "cut-off", "time": 7000300, "nodes": ["server 3"]},

@@ -334,6 +334,16 @@ bool judge_excusing(const struct scenario *scenario, const struct record *record
     return outcome_status(outcome) == STATUS_AS_EXPECTED;
 }
 
+char *judge_conclusion(const struct record *record, const struct check_outcome *outcome)
+{
+    const struct run_info *run = &record->run;
+    bool has_ended_early = run->quiet_from_ns != RECORD_NEVER && run->quiet_from_ns > run->simulated_ns;
+    if (has_ended_early && outcome_status(outcome) == STATUS_AS_EXPECTED) {
+        return g_strdup("nothing broke so far");
+    }
+    return outcome_headline(outcome, "as expected", "NOT as expected");
+}
+
 bool judge(const struct scenario *scenario, const struct record *record, struct check_outcome *outcome)
 {
     return judge_excusing(scenario, record, 0, outcome);

@@ -23,6 +23,9 @@
 /* Adds the failures and the gaps of one run to the outcome.  Returns whether its status is then 0. */
 bool judge(const struct scenario *scenario, const struct record *record, struct check_outcome *outcome);
 
+/* The last line of `zksim run`, such as "NOT as expected: WHY", in a new string. */
+char *judge_conclusion(const struct record *record, const struct check_outcome *outcome);
+
 /* What a search asks of some of its runs, and not of each one.  They are bits. */
 enum excuse {
     EXCUSE_VIOLATIONS = 1,   /* `expect violated` */

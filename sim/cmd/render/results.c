@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "checker/drivers/campaign/answer.h"
+#include "checker/drivers/expect/expect.h"
 #include "checker/drivers/runs/own_protocol.h"
 #include "checker/drivers/runs/recorded.h"
 #include "checker/drivers/runs/saved.h"
@@ -395,16 +396,6 @@ static void add_warnings(GString *out, const struct record *record)
     }
 }
 
-static char *conclusion(const struct report_of_run *report)
-{
-    const struct run_info *run = &report->record->run;
-    bool has_ended_early = run->quiet_from_ns != RECORD_NEVER && run->quiet_from_ns > run->simulated_ns;
-    if (has_ended_early && outcome_status(report->outcome) == STATUS_AS_EXPECTED) {
-        return g_strdup("nothing broke so far");
-    }
-    return outcome_headline(report->outcome, "as expected", "NOT as expected");
-}
-
 void report_drawn(GString *out, const struct report_of_run *report, const char *indent)
 {
     if (report->drawn == NULL || *report->drawn == '\0') {
@@ -535,7 +526,7 @@ static int add_holding(GString *out, const struct record *record, bool has_hint)
 
 static void add_closing(GString *out, const struct report_of_run *report)
 {
-    g_autofree char *verdict = conclusion(report);
+    g_autofree char *verdict = judge_conclusion(report->record, report->outcome);
     const struct record *record = report->record;
     add_reasons(out, record);
     add_policies(out, record);
