@@ -36,6 +36,7 @@ def wait_idle(browser):
 def visit(browser, address=ADDRESS, size=PROJECTOR, motion="reduce", enters_first=False):
     """Unless it `enters_first`, in_frame() waits for the lesson after that of the first screen."""
     prefer(browser, motion=motion)
+    browser.run("if (location.protocol === 'file:') sessionStorage.clear()")
     browser.visit("about:blank", size)
     browser.visit(address, size)
     wait_idle(browser)
@@ -289,6 +290,56 @@ def test_what_was_not_checked_is_said(browser):
     wait_idle(browser)
     check("Not all was checked in 100 seeds" in browser.text("#seed-summary"), browser.text("#seed-summary"))
     wait_until(lambda: browser.run("return placeOf(location.hash).text === editor.value"), "a reload keeps the text")
+
+
+def test_nothing_typed_is_lost(browser):
+    mine = "servers 3\nrun for 2s\n"
+
+    def check_has(text, after):
+        wait_idle(browser)
+        if browser.run("return byId('workbench').hidden"):
+            browser.click("#to-workbench")
+        check(browser.run("return [editor.value, seedField.value]") == [text, "7"], f"the text is lost after {after}")
+
+    visit(browser)
+    edit(browser, mine)
+    browser.click("#seed")
+    browser.press("7")
+    browser.ask("POST", "/refresh", {})
+    check_has(mine, "a reload")
+    browser.click("#groups button")
+    check(browser.run("return editor.value") != mine, "the library replaces the text")
+    browser.ask("POST", "/refresh", {})
+    wait_idle(browser)
+    browser.click("#restore")
+    check_has(mine, "a click in the library")
+    browser.click("#run")
+    wait_idle(browser)
+    edit(browser, mine + "# more\n")
+    browser.ask("POST", "/back", {})
+    wait_until(lambda: browser.run("return byId('workbench').hidden"), "Back leads to the run")
+    check_has(mine + "# more\n", "Back")
+    browser.click("#to-gallery")
+    wait_idle(browser)
+    browser.ask("POST", "/refresh", {})
+    check_has(mine + "# more\n", "the lessons")
+    browser.run("follow({lesson: shown.contents.lessons[0].name})")
+    check_has(mine + "# more\n", "another run")
+    browser.click("#take-text")
+    check(browser.run("return editor.value === shown.answer.text"), "the other text is offered")
+    browser.click("#restore")
+    check_has(mine + "# more\n", "the other text")
+
+
+def test_a_missed_expectation_is_no_pass(browser):
+    text = "atomic-commit 2pc coordinator=TM participants=A,B\nrun for 5s\n"
+    visit(browser)
+    edit(browser, text + "expect observed blocked\n")
+    browser.click("#try-seeds")
+    wait_idle(browser)
+    check(browser.count("#seeds .fails") == 100, "each square fails")
+    answer = ask(browser, do="search", budget="pauses", text=text.replace("2pc", "3pc termination=timeouts"))
+    check("ac-" in answer["run"]["headline"] or "commit" in answer["run"]["headline"], answer)
 
 
 def test_the_search_finds_the_classics(browser):

@@ -76,10 +76,11 @@ static void add_failure(GString *line, const struct debugged_run *debugged, cons
 {
     const struct path_failure *failure = &g_array_index(replay->failures, struct path_failure, 0);
     g_autofree char *text = point_search_text(&replay->search, failure->path),
-                    *faults = point_path_lines(failure->path, &replay->search.plan);
+                    *faults = point_path_lines(failure->path, &replay->search.plan),
+                    *reason = g_strconcat("Not as expected: ", signature_text(&failure->signature), NULL);
     json_object(line, "run");
     answer_line_add_seed(line, failure->path->seed);
-    json_string(line, "headline", failure->headline);
+    json_string(line, "headline", *failure->headline != '\0' ? failure->headline : reason);
     json_string(line, "faults", faults);
     json_string(line, "text", text);
     add_sentences_of_faults(line, *debugged, failure->path->seed, text);

@@ -108,15 +108,24 @@ async function follow(place) {
 /** @returns {Place} */
 const editorPlace = () => ({text: editor.value, seed: typedSeed(), isEditing: true});
 
-/** @param {Place} place */
-function openWorkbench({text, seed}) {
-    if (text !== undefined) setText(text, seed);
+/** What the user has typed stays, unless the text `prevails`.  A button then offers the other text.
+ * @param {Place} place @param {boolean} [prevails] */
+function openWorkbench({text, seed}, prevails = false) {
+    if (text !== undefined && (prevails || !draft.isTyped)) {
+        replaceText(text, seed);
+    } else if (text !== undefined && text !== editor.value) {
+        notice("Your text is kept. ", make("button", {type: "button", id: "take-text", onclick: () => {
+            notice();
+            openWorkbench({text, seed}, true);
+        }}, "Edit the other scenario"));
+    }
     shown.place = editorPlace();
     showView("workbench");
     drawNumbers();
 }
 
-async function openLink() {
+/** @param {boolean} isNew  the user has followed a link, and has neither reloaded the page nor gone back */
+async function openLink(isNew) {
     const isLatest = beginMove(), {version} = shown.contents;
     /** @type {Place} */
     const place = history.state ? {...history.state} : placeOf(location.hash);
@@ -124,7 +133,7 @@ async function openLink() {
     if (!isLatest()) return;
     if (place.isEditing || (answer.error !== undefined && place.text !== undefined)) {
         notice();
-        openWorkbench(place);
+        openWorkbench(place, isNew || answer.error !== undefined);
         showError(answer.error);
     } else if (answer.error !== undefined) {
         throw new Error(`This link cannot be opened: ${answer.error}.`);
@@ -136,7 +145,8 @@ async function openLink() {
     }
 }
 
-const openAddress = () => openLink().catch(async (error) => {
+/** @param {boolean} isNew */
+const openAddress = (isNew) => openLink(isNew).catch(async (error) => {
     const answer = await pageOf({});
     if (answer.error === undefined) show({}, answer, null);
     notice(error.message);
@@ -177,11 +187,12 @@ function setUpBar() {
         openWorkbench(isHome(shown.place) ? {} : shown.answer);
         remember("pushState", shown.place);
     };
-    let typing = 0; /* a reload keeps the text; browsers limit how often the address may change */
-    editor.addEventListener("input", () => {
+    let typing = 0; /* browsers limit how often the address may change */
+    const rememberSoon = () => {
         clearTimeout(typing);
         typing = setTimeout(() => byId("workbench").hidden || remember("replaceState", editorPlace()), 500);
-    });
+    };
+    for (const field of [editor, seedField]) field.addEventListener("input", rememberSoon);
     byId("copy").onclick = copyLink;
     byId("stop").onclick = stopSimulator;
     byId("to-about").onclick = () => about.showModal();
@@ -198,11 +209,12 @@ function setUpBar() {
 async function start() {
     shown.contents = await unpacked("contents").json();
     setUpWorkbench();
-    setUpLibrary(shown.contents, setText);
+    setUpLibrary(shown.contents, replaceText);
     setUpCards(shown.contents.lessons, follow);
     setUpBar();
-    window.addEventListener("popstate", openAddress);
-    await openAddress();
+    window.addEventListener("popstate", () => openAddress(false));
+    const [arrival] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+    await openAddress(arrival?.type === "navigate");
 }
 
 start().catch((error) => notice(`The playground needs a browser of 2023 or later (${error}).`));

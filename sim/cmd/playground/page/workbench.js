@@ -8,6 +8,12 @@ const FIRST_TEXT = "title    My scenario\n\nservers  3\nclients  2\nworkload reg
 const editor = /** @type {HTMLTextAreaElement} */ (byId("text"));
 const seedField = /** @type {HTMLInputElement} */ (byId("seed"));
 
+const DRAFT_KEY = "zksim-draft";
+const draft = {
+    isTyped: false, /* the user has changed the editor's text */
+    /** @type {{text: string, seed?: string}[]} typed texts that others have replaced, the latest last */ replaced: [],
+};
+
 /** Strings become text, and never markup.
  * @param {string} name @param {object} properties @param {(Node | string)[]} children */
 function make(name, properties, ...children) {
@@ -59,6 +65,54 @@ function setText(text, seed) {
     textChanged();
 }
 
+/** What was typed can then be brought back.
+ * @param {string} text @param {string} [seed] */
+function replaceText(text, seed) {
+    if (editor.value !== text) {
+        if (draft.isTyped) draft.replaced.push({text: editor.value, seed: typedSeed()});
+        draft.isTyped = false;
+    }
+    setText(text, seed);
+    keepDraft();
+}
+
+function restoreText() {
+    const earlier = draft.replaced.pop();
+    if (!earlier) return;
+    if (draft.isTyped) draft.replaced.unshift({text: editor.value, seed: typedSeed()});
+    draft.isTyped = true;
+    setText(earlier.text, earlier.seed);
+    keepDraft();
+}
+
+/** A browser may refuse the storage.  The address then keeps the text, but only after a pause in typing. */
+function keepDraft() {
+    byId("restore").hidden = draft.replaced.length === 0;
+    try {
+        sessionStorage.setItem(DRAFT_KEY, JSON.stringify({...draft, text: editor.value, seed: typedSeed()}));
+    } catch {
+        return;
+    }
+}
+
+function loadDraft() {
+    try {
+        const {text, seed, isTyped, replaced} = JSON.parse(sessionStorage.getItem(DRAFT_KEY) ?? "");
+        Object.assign(draft, {isTyped, replaced});
+        setText(text, seed);
+    } catch {
+        setText(FIRST_TEXT);
+    }
+    keepDraft();
+}
+
+function saveText() {
+    const seed = typedSeed(), end = editor.value.endsWith("\n") ? "" : "\n";
+    const command = seed === undefined ? "" : `${end}\n# zksim run scenario.scn --seed ${seed}\n`;
+    const href = URL.createObjectURL(new Blob([editor.value + command], {type: "application/octet-stream"}));
+    make("a", {download: "scenario.scn", href}).click();
+}
+
 const typedSeed = () => seedField.value.trim() || undefined;
 
 /** @param {Place} place */
@@ -96,10 +150,13 @@ async function trySeeds() {
         const sign = run.violation ? "✗" : run.isExpected ? "" : "?";
         runs.push(run);
         byId("seeds").append(runButton({text, seed: run.seed}, sign + run.seed,
-            {className: run.violation ? "fails" : "", title: run.headline ?? "no violation"}));
+            {className: run.violation || !run.isExpected ? "fails" : "", title: run.headline ?? "no violation"}));
         byId("seed-summary").replaceChildren(...seedSummary(runs, text));
     });
     if (error !== STOPPED) showError(error);
+    else if (runs.length > 0 && editor.value === text) {
+        byId("seed-summary").append(make("p", {}, `It was stopped after ${runs.length} of ${SEEDS} seeds.`));
+    }
 }
 
 /* ---- the search ---- */
@@ -110,7 +167,7 @@ function searchSummary({run, runs = 0, points = 0, seeds = 0, isComplete, gaps},
         + `each at another point in the runs of up to ${counted(seeds, "seed")}. Of a step that recurs, it takes the `
         + "first visits and then ever fewer.", gaps ? ` Not all was checked: ${gaps}.` : "");
     if (run) {
-        return [make("p", {}, make("b", {}, `✗ ${run.headline || "A run is not as the scenario expects"}`)),
+        return [make("p", {}, make("b", {}, `✗ ${run.headline}`)),
                 ...(run.faults ? run.sentences : ["It fails without any added fault."])
                     .slice(0, SENTENCES_MAX).map((sentence) => make("p", {}, sentence)),
                 ...run.faults ? [make("details", {}, make("summary", {}, "The added line"),
@@ -137,11 +194,16 @@ async function searchFaults() {
 }
 
 function setUpWorkbench() {
-    setText(FIRST_TEXT);
-    editor.oninput = textChanged;
+    loadDraft();
+    editor.oninput = () => {
+        draft.isTyped = true;
+        keepDraft();
+        textChanged();
+    };
+    seedField.oninput = keepDraft;
+    byId("restore").onclick = restoreText;
     byId("run").onclick = () => runFromEditor({text: editor.value, seed: typedSeed()});
     byId("try-seeds").onclick = trySeeds;
     byId("search").onclick = searchFaults;
-    byId("download").onclick = () => make("a", {download: "scenario.scn",
-        href: URL.createObjectURL(new Blob([editor.value], {type: "application/octet-stream"}))}).click();
+    byId("download").onclick = saveText;
 }
