@@ -281,6 +281,10 @@ def test_a_failing_seed_opens(browser):
     browser.ask("POST", "/back", {})
     wait_until(lambda: browser.run("return !byId('workbench').hidden"), "Back leads to the editor")
     check(browser.count("#seeds button") == 100, "the results stay")
+    browser.click("#seeds .fails")
+    wait_until(lambda: browser.run("return byId('workbench').hidden"), "the run is shown")
+    browser.click("#to-workbench")
+    check("✗" + browser.run("return seedField.value") == wanted[0], "the editor takes the seed of the run")
 
 
 def test_what_was_not_checked_is_said(browser):

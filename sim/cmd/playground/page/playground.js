@@ -133,7 +133,10 @@ async function openLink(isNew) {
     if (!isLatest()) return;
     if (place.isEditing || (answer.error !== undefined && place.text !== undefined)) {
         notice();
-        openWorkbench(place, isNew || answer.error !== undefined);
+        const before = editor.value;
+        openWorkbench(place, isNew || (answer.error !== undefined && answer.error !== STOPPED));
+        if (editor.value !== before) draft.isTyped = true; /* somebody has typed what the address holds */
+        keepDraft();
         showError(answer.error);
     } else if (answer.error !== undefined) {
         throw new Error(`This link cannot be opened: ${answer.error}.`);
@@ -184,7 +187,8 @@ function setUpBar() {
         if (!byId("workbench").hidden) return;
         beginMove();
         notice();
-        openWorkbench(isHome(shown.place) ? {} : shown.answer);
+        const run = isHome(shown.place) ? {} : shown.answer;
+        openWorkbench(run, run.text === editor.value); /* the same text takes the seed of that run */
         remember("pushState", shown.place);
     };
     let typing = 0; /* browsers limit how often the address may change */
