@@ -32,33 +32,15 @@ bool page_is_meant(const char *path)
 
 /* ---- the heading --------------------------------------------------------------------------------------------------- */
 
-/* The name of a guarantee that the scenario expects to be violated, and that is or is not.  NULL if there is none. */
-static const char *expected_name(const struct scenario *scenario, const struct record *record, bool is_violated)
+static bool meets_expected_violation(const struct scenario *scenario, const struct record *record)
 {
     for (guint i = 0; i < scenario->expectations->len && scenario_is_about_seed(scenario, record->run.seed); i++) {
         const struct expectation *expectation = &g_array_index(scenario->expectations, struct expectation, i);
-        if (expectation->kind == EXPECT_VIOLATED && (violation_of(record, expectation->name) != NULL) == is_violated) {
-            return expectation->name;
+        if (expectation->kind == EXPECT_VIOLATED && violation_of(record, expectation->name) != NULL) {
+            return true;
         }
     }
-    return NULL;
-}
-
-/* The other lines `expect` that the run misses, as sentences in a new string; NULL if there is none. */
-static char *missed_expectations(const struct scenario *scenario, const struct record *record, const char *told)
-{
-    GString *text = g_string_new(NULL);
-    for (guint i = 0; i < scenario->expectations->len; i++) {
-        struct expectation_result result = expectation_result(scenario, record, i);
-        const char *name = g_array_index(scenario->expectations, struct expectation, i).name;
-        if (result.end == EXPECTATION_IS_MISSED && (told == NULL || name != told)) {
-            g_string_append_printf(text, "%sIt misses 'expect %s': %s.", text->len > 0 ? " " : "", result.line,
-                                   result.seen);
-        }
-        g_free(result.line);
-        g_free(result.seen);
-    }
-    return g_string_free(text, text->len == 0);
+    return false;
 }
 
 static struct page_heading heading_of_violation(const struct record *record, const struct verdict_row *violation,
@@ -72,16 +54,14 @@ static struct page_heading heading_of_violation(const struct record *record, con
 }
 
 /* What was not judged must not read as a pass. */
-static struct page_heading heading_of_peace(const struct record *record, const char *missed)
+static struct page_heading heading_of_peace(const struct record *record)
 {
     if (added_fault_is_late(record)) {
         return (struct page_heading){.sentence = g_strdup(ADDED_LATE_SENTENCE ".")};
     }
     struct page_verdicts count = page_count_verdicts(record);
     GString *sentence = g_string_new("No guarantee is violated");
-    if (missed != NULL) {
-        g_string_append_printf(sentence, ", although the scenario expects a violation of %s", missed);
-    } else if (count.unknown > 0) {
+    if (count.unknown > 0) {
         g_string_append_printf(sentence, ", but %u could not be judged", count.unknown);
     } else if (count.held == 0) {
         g_string_append(sentence, ", but none had anything to check");
@@ -94,7 +74,7 @@ static struct page_heading heading_of_peace(const struct record *record, const c
 
 char *page_peace_sentence(const struct record *record)
 {
-    return heading_of_peace(record, NULL).sentence;
+    return heading_of_peace(record).sentence;
 }
 
 /* Returns the first line in a new string, and points `rest` to what follows it. */
@@ -226,22 +206,21 @@ static void add_page(GString *out, const struct record *record, const struct ver
     page_focus_clear(&focus);
 }
 
-void page_add(GString *out, const struct record *record, const char *repeat, const struct diagnosis *diagnosis)
+void page_add(GString *out, const struct record *record, const char *repeat, const struct diagnosis *diagnosis,
+              const char *failure)
 {
     struct scenario *scenario = recorded_expectations(record);
     const struct verdict_row *violation = diagnosis_violation(record, diagnosis);
-    const char *missed = expected_name(scenario, record, false);
-    bool is_expected = missed == NULL && expected_name(scenario, record, true) != NULL;
-    g_autofree char *others = violation == NULL || is_expected ? missed_expectations(scenario, record, missed) : NULL;
+    const bool is_expected = meets_expected_violation(scenario, record);
     struct page_heading heading = violation != NULL
-                                      ? heading_of_violation(record, violation, is_expected && others == NULL)
-                                      : heading_of_peace(record, missed);
-    if (violation == NULL && (missed != NULL || others != NULL)) {
-        heading.verdict = g_strdup("This run is NOT as expected");
+                                      ? heading_of_violation(record, violation, is_expected && failure == NULL)
+                                      : heading_of_peace(record);
+    if (failure != NULL && violation == NULL) {
+        heading.verdict = g_strdup(FAILS);
     }
-    if (others != NULL) {
+    if (failure != NULL && (violation == NULL || is_expected)) { /* or else the violation says why it fails */
         g_autofree char *also = heading.also;
-        heading.also = g_strjoin(" ", others, also, NULL);
+        heading.also = g_strconcat(failure, also == NULL ? "." : ". ", also, NULL);
     }
     heading.diagnosis = diagnosis;
     add_page(out, record, violation, &heading, scenario->title, repeat);
@@ -254,7 +233,7 @@ void page_add_around(GString *out, const struct record *record, const GArray *mo
 {
     const struct verdict_row *violation = diagnosis_violation(record, NULL);
     struct page_heading heading =
-        violation != NULL ? heading_of_violation(record, violation, false) : heading_of_peace(record, NULL);
+        violation != NULL ? heading_of_violation(record, violation, false) : heading_of_peace(record);
     heading.navigation = navigation;
     struct page_focus focus;
     page_focus_init(&focus, record, violation);

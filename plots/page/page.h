@@ -14,8 +14,10 @@ bool page_is_meant(const char *path);
 
 struct diagnosis;
 
-/* Of a checked record.  `repeat` is the command that shows the run again.  Without a diagnosis it marks no cause. */
-void page_add(GString *out, const struct record *record, const char *repeat, const struct diagnosis *diagnosis);
+/* Of a checked record.  `repeat` is the command that shows the run again.  Without a diagnosis it marks no cause.
+ * `failure` is the command's last line if its status is not 0, or else NULL. */
+void page_add(GString *out, const struct record *record, const char *repeat, const struct diagnosis *diagnosis,
+              const char *failure);
 
 /* Returns "No guarantee is violated." with what was not judged, in a new string. */
 char *page_peace_sentence(const struct record *record);

@@ -2,6 +2,9 @@
 
 #include <string.h>
 
+#include "checker/drivers/expect/expect.h"
+#include "checker/drivers/runs/recorded.h"
+#include "checker/subjects/lives.h"
 #include "plots/page/page.h"
 #include "plots/story/story.h"
 #include "sim/base/text/printable.h"
@@ -11,22 +14,38 @@ enum output_kind story_kind(const char *path)
     return page_is_meant(path) ? OUTPUT_PAGE : OUTPUT_REPORT;
 }
 
-bool story_write(const char *path, const struct record *record, const char *repeat, GError **error)
+/* Returns the command's last line in a new string, or NULL if the run passes.  One path of a search has no result. */
+static char *failure_of(const struct story_order *order)
 {
-    return story_write_tested(path, record, repeat, NULL, error);
+    struct check_outcome own = {0};
+    if (order->outcome == NULL && path_mark(order->record) != NULL) {
+        return NULL;
+    }
+    if (order->outcome == NULL) {
+        struct scenario *scenario = recorded_expectations(order->record);
+        judge(scenario, order->record, &own);
+        scenario_free(scenario);
+    }
+    const struct check_outcome *outcome = order->outcome != NULL ? order->outcome : &own;
+    char *failure = outcome_status(outcome) == STATUS_AS_EXPECTED ? NULL : judge_conclusion(order->record, outcome);
+    outcome_clear(&own);
+    return failure;
 }
 
-bool story_write_tested(const char *path, const struct record *record, const char *repeat,
-                        const struct diagnosis *diagnosis, GError **error)
+bool story_write(const char *path, const struct story_order *order, GError **error)
 {
     if (path == NULL) {
         return true;
     }
+    g_autofree char *failure = failure_of(order);
     GString *out = g_string_new(NULL);
     if (page_is_meant(path)) {
-        page_add(out, record, repeat, diagnosis);
+        page_add(out, order->record, order->repeat, order->diagnosis, failure);
     } else {
-        story_add(out, record, repeat, diagnosis);
+        story_add(out, order->record, order->repeat, order->diagnosis);
+        if (failure != NULL && !judge_has_violation(order->record)) {
+            g_string_append_printf(out, "\n%s\n", failure);
+        }
     }
     char *text = printable_text(out->str, out->len);
     bool ok = output_write(path, story_kind(path), text, strlen(text), error);

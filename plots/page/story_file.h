@@ -8,12 +8,18 @@
 /* What a report of that name is: a page if it ends with .html, else text. */
 enum output_kind story_kind(const char *path);
 
-/* Of a checked record, as story_kind() says; `path` NULL: nothing.  `repeat` NULL: nothing repeats the run. */
-bool story_write(const char *path, const struct record *record, const char *repeat, GError **error);
-
-/* The same with what reruns have shown; NULL: nothing. */
 struct diagnosis;
-bool story_write_tested(const char *path, const struct record *record, const char *repeat,
-                        const struct diagnosis *diagnosis, GError **error);
+struct check_outcome;
+
+/* Only the record is required, and it has been checked. */
+struct story_order {
+    const struct record *record;
+    const char *repeat;                  /* the command that repeats the run */
+    const struct diagnosis *diagnosis;   /* what reruns have shown */
+    const struct check_outcome *outcome; /* of this run; without it, the record is judged as by `zksim check` */
+};
+
+/* Writes what story_kind() says, or nothing if `path` is NULL. */
+bool story_write(const char *path, const struct story_order *order, GError **error);
 
 #endif

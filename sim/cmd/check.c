@@ -76,7 +76,7 @@ static int check_record(struct record *record, const char *path, const struct ch
     const struct report_of_saved saved = {.simulation = saved_in_history(record)};
     saved_tell(path, saved.simulation);
     GError *error = NULL;
-    if (!story_write(options->report, record, repeat, &error)) {
+    if (!story_write(options->report, &(struct story_order){record, repeat, .outcome = &outcome}, &error)) {
         command_lose_output(&outcome, error);
     }
     ci_print_report(

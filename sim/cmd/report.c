@@ -41,7 +41,8 @@ static int report_on(const char *path, const char *output)
     }
     check_all(record);
     char *repeat = recorded_command(record);
-    int status = story_write(output, record, repeat, &error) ? STATUS_AS_EXPECTED : command_fail(error);
+    int status = story_write(output, &(struct story_order){record, .repeat = repeat}, &error) ? STATUS_AS_EXPECTED
+                                                                                              : command_fail(error);
     if (status == STATUS_AS_EXPECTED && page_is_meant(output) && record->messages->len == 0) {
         fputs("zksim: this history has no messages, so the report shows none; '--record messages' keeps them\n",
               stderr);

@@ -127,7 +127,8 @@ static int run_and_report(const struct scenario *scenario, const struct simulati
         struct report_of_run report = {record, scenario->title, &outcome, failing, output->is_verbose,
                                        &saved, .drawn = drawn};
         struct diagnosis *diagnosis = diagnose(&order, output, repeat, &report);
-        bool is_written = story_write_tested(output->report, record, repeat, diagnosis, &error);
+        bool is_written =
+            story_write(output->report, &(struct story_order){record, repeat, diagnosis, &outcome}, &error);
         if (!is_written) {
             command_lose_output(&outcome, error);
         }

@@ -108,7 +108,7 @@ def test_the_result_is_that_of_the_command_line(folder):
         done = subprocess.run([ZKSIM, "run", "told.scn", "--report", "told.html"], cwd=folder, capture_output=True,
                               text=True, check=False)
         check(lesson["end"] == end and lesson["result"] in done.stdout.splitlines(), (lesson["result"], done.stdout))
-        check(("is NOT as expected" in Path(folder, "told.html").read_text()) == bool(line), line)
+        check(("NOT as expected: " in Path(folder, "told.html").read_text()) == bool(line), line)
 
 
 def test_a_saved_run_of_chaos_has_the_same_digest(folder):

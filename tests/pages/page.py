@@ -166,12 +166,16 @@ def test_first_screen(folder):
 def test_no_violation(folder):
     """A run without a violation has no first picture, and never reads as a pass if it is none."""
     scenario, path = os.path.join(folder, "calm.scn"), os.path.join(folder, "calm.html")
-    for more, sentence in (("", "No guarantee is violated."),
-                           ("expect violated agreement\n", "No guarantee is violated, although the scenario expects a violation of agreement.")):
-        Path(scenario).write_text("servers 1\nclients 1\nscript client 1: create /x\nrun for 3s\n" + more, encoding="utf-8")
-        subprocess.run([ZKSIM, "run", scenario, "--report", path], capture_output=True, timeout=300, check=False)
+    for more, options in (("", ()), ("expect violated agreement\n", ()), ("expect observed truncated\n", ()),
+                          ("expect ac-agreement\n", ("--strict",))):
+        text = "servers 1\nclients 1\nscript client 1: create /x\nrun for 3s\n" + more
+        Path(scenario).write_text(text, encoding="utf-8")
+        done = subprocess.run([ZKSIM, "run", scenario, "--report", path, *options], capture_output=True, text=True,
+                              timeout=300, check=False)
         page = Page(path)
-        check(heading(page)[1] == sentence and "figure" not in [tag for tag, _ in page.elements], heading(page))
+        check(heading(page)[1].startswith("No guarantee is violated"), heading(page))
+        check("figure" not in [tag for tag, _ in page.elements], heading(page))
+        check(("fails its test" in heading(page)[0]) == (done.returncode == 1) == bool(more), (heading(page), done))
 
 
 def test_size(folder):

@@ -493,7 +493,8 @@ static void follow_first(const struct points_order *order, struct exploration *f
             order->options->format != FORMAT_JSON; /* without a diagnosis, real code is too slow for a story */
         follow_up_diagnose(first, is_text && order->effort != EFFORT_NONE, &found->outcome);
     }
-    if (!ok || !story_write_tested(report, first->record, repeat, first->diagnosis, &error)) {
+    if (!ok ||
+        !story_write(report, &(struct story_order){first->record, repeat, .diagnosis = first->diagnosis}, &error)) {
         command_lose_output(&found->outcome, error);
     }
 }

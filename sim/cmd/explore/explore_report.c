@@ -658,7 +658,8 @@ static void follow_path(struct found *found, const char *report)
     GError *error = NULL;
     g_autofree char *repeat = found->schedule == NULL ? NULL : repeat_of_replay(found->schedule, NULL);
     found->replay = replay_path(found, report == NULL ? NULL : &error);
-    if (report != NULL && (found->replay == NULL || !story_write(report, found->replay, repeat, &error))) {
+    if (report != NULL && (found->replay == NULL ||
+                           !story_write(report, &(struct story_order){found->replay, .repeat = repeat}, &error))) {
         command_lose_output(&found->outcome, error);
     }
     found->told = found->replay != NULL && !found_is_undecided(found) ? violation_to_tell(found) : NULL;

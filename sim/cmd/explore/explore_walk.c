@@ -91,7 +91,7 @@ static bool write_files(struct schedule *path, struct scenario *scenario, const 
         whole.scenario = scenario;
         g_autofree char *repeat = output->schedule == NULL ? NULL : repeat_of_replay(output->schedule, NULL);
         g_autoptr(owned_record) record = checked_replay(&whole, RECORD_MESSAGES, error);
-        if (record == NULL || !story_write(output->report, record, repeat, error)) {
+        if (record == NULL || !story_write(output->report, &(struct story_order){record, .repeat = repeat}, error)) {
             return false;
         }
         printf("wrote the report to %s\n", output->report);

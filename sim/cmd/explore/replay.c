@@ -74,7 +74,7 @@ static int report_on(const struct schedule *schedule, const struct record *recor
     const struct regression regression = {schedule->scenario, schedule->shows, stop};
     saved.is_regression = texts->wants_mended != FALSE;
     judge_replay(&regression, record, texts->wants_mended, outcome, &saved);
-    if (!story_write(texts->report, record, repeat, &error)) {
+    if (!story_write(texts->report, &(struct story_order){record, repeat, .outcome = outcome}, &error)) {
         command_lose_output(outcome, error);
     }
     if (texts->wants_story) {

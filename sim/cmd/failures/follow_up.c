@@ -84,7 +84,7 @@ void follow_up_diagnose(struct follow_up *self, bool wants_picture, struct check
 
 bool follow_up_write(const struct follow_up *self, const char *path, GError **error)
 {
-    return story_write_tested(path, self->record, self->repeat, self->diagnosis, error);
+    return story_write(path, &(struct story_order){self->record, self->repeat, .diagnosis = self->diagnosis}, error);
 }
 
 void follow_up_clear(struct follow_up *self)

@@ -76,7 +76,7 @@ int hosting_conclude(const struct scenario *scenario, struct record *record, con
         outcome_clear(&outcome);
         return command_fail(error);
     }
-    if (!story_write(output->report, record, NULL, &error)) {
+    if (!story_write(output->report, &(struct story_order){record, .outcome = &outcome}, &error)) {
         command_lose_output(&outcome, error);
     }
     const struct report_of_run report = {record, scenario->title, &outcome, .is_verbose = output->is_verbose};
