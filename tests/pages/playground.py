@@ -119,6 +119,22 @@ def test_each_lesson_is_the_installed_one(browser):
             check(got[key] == wanted[key], (exhibit["name"], key, got[key], wanted[key]))
 
 
+def labels_of(browser, lesson):
+    """For each step, the shortest label of each node."""
+    visit(browser, f"{ADDRESS}#lesson={lesson}")
+    with in_frame(browser):
+        return browser.run("return lesson.steps.map(({time}) => "
+                           "nodes.map((_, node) => roleWordings(node, time).filter(Boolean).pop()))")
+
+
+def test_labels_tell_the_present_state(browser):
+    steps = labels_of(browser, "dropped-write")
+    leads = [at for at, labels in enumerate(steps) if "leads" in labels]
+    check(leads and not any("elected" in steps[at] for at in leads), steps)
+    steps = labels_of(browser, "3pc-partition-cure")
+    check(any({"to commit", "to abort"} <= set(labels) for labels in steps), steps)
+
+
 def test_the_first_screen_runs_and_takes_clicks(browser):
     visit(browser, enters_first=True)
     with in_frame(browser):
@@ -342,8 +358,9 @@ def test_a_missed_expectation_is_no_pass(browser):
     browser.click("#try-seeds")
     wait_idle(browser)
     check(browser.count("#seeds .fails") == 100, "each square fails")
-    answer = ask(browser, do="search", budget="pauses", text=text.replace("2pc", "3pc termination=timeouts"))
-    check("ac-" in answer["run"]["headline"] or "commit" in answer["run"]["headline"], answer)
+    answer = ask(browser, do="search", budget="pauses",
+                 text="atomic-commit 3pc coordinator=TM participants=A,B termination=timeouts\nrun for 10s\n")
+    check(answer["run"]["headline"] == "Not as expected: unknown ac-non-blocking", answer)
 
 
 def test_the_search_finds_the_classics(browser):
