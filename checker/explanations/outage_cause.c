@@ -16,6 +16,7 @@
 #define NO_REQUEST "no request was under way"
 #define CONNECTING "no waiting client had a connection"
 #define PAUSING "a client pauses before each attempt to connect"
+#define PAUSING_OR_WAITING "clients paused between attempts to connect, or waited for a server that did not answer"
 
 struct part {
     struct obstacle obstacle;
@@ -32,6 +33,7 @@ struct tally_of_causes {
     int64_t first_ns;        /* when the first obstacle came */
     int64_t blocked_ns;      /* with an obstacle */
     int64_t connecting_ns;   /* without one, while no waiting client had a connection */
+    bool connects_in_fault;  /* a fault went on during that time, so an attempt may have got no answer */
     bool has_rival;          /* without one, a fault went on whose effect on an own protocol is not known */
 };
 
@@ -64,11 +66,9 @@ static bool all_are_connecting(const struct timeline *timeline, const struct out
     return !outage->is_of_users && timeline->record->sessions->len > 0;
 }
 
-/* Whether some fault is at work, whatever it does. */
-static bool is_disturbed(const struct timeline *timeline, const struct outage *outage)
+static bool is_under_lasting_fault(const struct timeline *timeline, const struct outage *outage)
 {
-    bool is = timeline->links.hold != NULL ||
-              (timeline->upset != NULL && timeline->upset->time_ns >= outage->from_ns - FLIGHT_NS);
+    bool is = timeline->links.hold != NULL;
     for (guint a = 0; a < timeline->record->nodes->len && !is; a++) {
         const struct node_condition *node = &timeline->nodes[a];
         is = node->end != NULL || node->is_paused || node->is_slow || node->is_full ||
@@ -78,6 +78,13 @@ static bool is_disturbed(const struct timeline *timeline, const struct outage *o
         }
     }
     return is;
+}
+
+/* Whether some fault is at work, whatever it does. */
+static bool is_disturbed(const struct timeline *timeline, const struct outage *outage)
+{
+    return (timeline->upset != NULL && timeline->upset->time_ns >= outage->from_ns - FLIGHT_NS) ||
+           is_under_lasting_fault(timeline, outage);
 }
 
 static void clear_phase(void *phase)
@@ -169,6 +176,7 @@ static void add_stretch(struct tally_of_causes *tally, const struct timeline *ti
     }
     if (obstacle.name == NULL) {
         tally->connecting_ns += is_connecting ? until_ns - from_ns : 0;
+        tally->connects_in_fault |= is_connecting && is_under_lasting_fault(timeline, tally->outage);
         tally->has_rival |= tally->outage->is_of_users && is_disturbed(timeline, tally->outage);
         obstacle_clear(&obstacle);
         return;
@@ -277,10 +285,11 @@ struct outage_causes *outage_causes_new(const struct record *record, const struc
     const struct part *longest = is_blocked ? main_part(&tally) : NULL;
     const bool is_too_long =
         !is_blocked && disconnection_long_frame(record, -1, (struct period){outage->from_ns, outage->until_ns}) != NULL;
+    const char *of_clients = tally.connects_in_fault ? PAUSING_OR_WAITING : PAUSING;
     char *explanation = explain(&tally, longest,
                                 is_blocked    ? ""
                                 : is_too_long ? TOO_LONG
-                                : reconnects  ? PAUSING
+                                : reconnects  ? of_clients
                                               : UNEXPLAINED,
                                 length_ns);
     struct outage_causes *causes = g_new(struct outage_causes, 1);

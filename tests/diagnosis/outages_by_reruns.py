@@ -78,5 +78,13 @@ def test_a_reset_leaves_only_the_pause_of_the_client():
     check(outage["cause"] == "reconnecting" and "a client pauses" in outage["explanation"], outage)
 
 
+def test_the_wait_for_a_silent_server_is_no_pause():
+    head = ["servers 3", "clients 1", "set sessionTimeout 4s", "set reconnectPause 1ms", "workload register rate=20/s"]
+    faults = [(4000, "partition clients | server 1"), (4000, "reset clients | servers")]
+    outages = [outage for seed in range(1, 13) if (outage := longest_outage(head, faults, seed))]
+    told = [outage["explanation"] for outage in outages if outage["cause"] == "reconnecting"]
+    check(told and all("or waited for a server" in words for words in told), told)
+
+
 if __name__ == "__main__":
     run_tests(globals())
