@@ -173,7 +173,8 @@ def test_no_violation(folder):
         done = subprocess.run([ZKSIM, "run", scenario, "--report", path, *options], capture_output=True, text=True,
                               timeout=300, check=False)
         page = Page(path)
-        check(heading(page)[1].startswith("No guarantee is violated"), heading(page))
+        caveat = ", but &apos;expect ac-agreement&apos; had nothing to check in this run (line 5)" if options else ""
+        check(heading(page)[1] == f"No guarantee is violated{caveat}.", heading(page))
         check("figure" not in [tag for tag, _ in page.elements], heading(page))
         check(("fails its test" in heading(page)[0]) == (done.returncode == 1) == bool(more), (heading(page), done))
 
