@@ -46,6 +46,10 @@ const struct language *channel_language(enum channel channel);
 bool client_message_is_handshake(struct bytes octets); /* a connect request, or its response */
 bool quorum_message_is_commit(struct bytes octets);
 
+/* Returns false for the first message of a connection, which only says who dials. */
+struct notification;
+bool election_message_read(struct bytes octets, struct notification *vote);
+
 enum move_class message_class(enum channel channel, struct bytes octets);
 
 /* Never NULL; "?" for what cannot be read. */

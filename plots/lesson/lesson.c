@@ -32,7 +32,8 @@ void propose(struct lesson_builder *builder, struct proposal step, const char *f
     va_start(arguments, format);
     g_autofree char *text = g_strdup_vprintf(format, arguments);
     va_end(arguments);
-    const struct candidate candidate = {step, step.time_ns, .text = g_string_chunk_insert_const(builder->texts, text)};
+    const struct candidate candidate = {step, step.time_ns - step.length_ns,
+                                        .text = g_string_chunk_insert_const(builder->texts, text)};
     g_array_append_vals(builder->proposed, &candidate, step.time_ns <= builder->order->scenario->run_for_ns);
 }
 
@@ -293,11 +294,14 @@ struct lesson *lesson_new(const struct lesson_order *order)
     *lesson = (struct lesson){.steps = array_of(sizeof(struct lesson_step), clear_step),
                               .entries = array_of(sizeof(struct lesson_entry), clear_entry),
                               .boxes = array_of(sizeof(struct lesson_box), clear_box),
+                              .labels = array_of(sizeof(struct lesson_label), NULL),
+                              .envelopes = array_of(sizeof(struct lesson_envelope), NULL),
+                              .texts = g_string_chunk_new(4096),
                               .watched = g_ptr_array_new_with_free_func(g_free),
                               .tokens = fences_tokens(order->record)};
     g_autoptr(GArray) proposed = g_array_new(FALSE, FALSE, sizeof(struct candidate));
     struct lesson_builder builder = {order,  order->record,        finding_of(order->record, order->violation),
-                                     lesson, .proposed = proposed, .texts = g_string_chunk_new(4096)};
+                                     lesson, .proposed = proposed, .texts = lesson->texts};
     g_autoptr(GHashTable) in_doubt = g_hash_table_new(NULL, NULL);
     builder.in_doubt = in_doubt;
     effects_init(&builder.effects, order->record);
@@ -311,6 +315,8 @@ struct lesson *lesson_new(const struct lesson_order *order)
     tell_applications(&builder);
     tell_violation(&builder);
     tell_headline(&builder);
+    tell_labels(&builder);
+    tell_envelopes(&builder);
     g_autoptr(GArray) kept = join_equals(proposed, builder.record->nodes->len, order->edits);
     guint lost = keep_worthiest(kept);
     const struct lesson_step beginning = {.nodes = g_array_new(FALSE, FALSE, sizeof(int32_t)),
@@ -342,7 +348,6 @@ struct lesson *lesson_new(const struct lesson_order *order)
         g_array_append_val(lesson->steps, rest);
     }
     effects_clear(&builder.effects);
-    g_string_chunk_free(builder.texts);
     return lesson;
 }
 
@@ -387,6 +392,9 @@ void lesson_free(struct lesson *lesson)
     g_array_unref(lesson->steps);
     g_array_unref(lesson->entries);
     g_array_unref(lesson->boxes);
+    g_array_unref(lesson->labels);
+    g_array_unref(lesson->envelopes);
+    g_string_chunk_free(lesson->texts);
     g_array_unref(lesson->tokens);
     g_ptr_array_unref(lesson->watched);
     g_free(lesson->headline);

@@ -8,6 +8,7 @@
 #define PLOTS_LESSON_LESSON_H
 
 #include "checker/drivers/debug/edits.h"
+#include "checker/drivers/debug/node_states.h"
 #include "sim/scenario/scenario.h"
 
 enum step_look { STEP_PLAIN, STEP_FAULT, STEP_HARM };
@@ -36,15 +37,42 @@ struct lesson_box {
     char **items; /* ends with NULL */
 };
 
+/* The brief one is for a small picture.  Both are NULL if there is nothing to say. */
+struct wordings {
+    const char *whole, *brief;
+};
+
+/* From then on, the picture shows this of a node. */
+struct lesson_label {
+    int64_t time_ns;
+    int32_t node;
+    bool is_of_fault;
+    const char *look; /* NULL: what the node's application has said decides */
+    struct wordings role, detail;
+    int32_t server; /* the node of a client's server, or -1 */
+    bool is_paused, is_blocked, has_lost_connection;
+    int64_t stalled_until_ns;
+};
+
+/* What the picture writes beside a message, in place of its name. */
+struct lesson_envelope {
+    const struct message_row *message;
+    const char *text;
+    bool is_catch_up; /* It stands for the messages behind it too. */
+};
+
 enum lesson_end { LESSON_ENDS_WELL, LESSON_ENDS_IN_TROUBLE, LESSON_ENDS_IN_VIOLATION };
 
 struct lesson {
-    GArray *steps;      /* struct lesson_step, in order; the first is the beginning */
-    GArray *entries;    /* struct lesson_entry */
-    GArray *boxes;      /* struct lesson_box; those of each kind are in order */
-    GArray *tokens;     /* int64_t, ascending: sentences call a token by its place here, from 1 */
-    GPtrArray *watched; /* pairs: the path of an ephemeral znode, and what a client watches in it, such as its owner */
-    char *headline;     /* what happened to the users */
+    GArray *steps;       /* struct lesson_step, in order; the first is the beginning */
+    GArray *entries;     /* struct lesson_entry */
+    GArray *boxes;       /* struct lesson_box; those of each kind are in order */
+    GArray *labels;      /* struct lesson_label, in order */
+    GArray *envelopes;   /* struct lesson_envelope, in order */
+    GStringChunk *texts; /* of these two */
+    GArray *tokens;      /* int64_t, ascending: sentences call a token by its place here, from 1 */
+    GPtrArray *watched;  /* pairs: the path of an ephemeral znode, and what a client watches in it, such as its owner */
+    char *headline;      /* what happened to the users */
     enum lesson_end end;
     uint64_t greatest_value; /* of the numbers that those entries write; 0: none */
     bool has_election;       /* among clients */
@@ -55,6 +83,7 @@ struct lesson {
 struct lesson_order {
     const struct record *record; /* checked, with its messages */
     const struct scenario *scenario;
+    const GArray *states;                /* struct node_state */
     const struct verdict_row *violation; /* or NULL */
     int64_t violation_ns;
     const GArray *edits; /* struct edit: what the user has added, or NULL */

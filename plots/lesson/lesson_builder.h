@@ -30,7 +30,8 @@ struct proposal {
     enum weight weight;
     enum step_look look;
     bool stays; /* however long the lesson is: a change of leader, a dropped entry or an expiry.  So does a fault. */
-    uint64_t heard; /* has a bit for the node whose news it tells; that node's latest step must stay before it */
+    uint64_t heard;    /* has a bit for the node whose news it tells; that node's latest step must stay before it */
+    int64_t length_ns; /* it has begun so long before its time */
 };
 
 struct lesson_builder {
@@ -62,13 +63,28 @@ static inline struct proposal staying(struct proposal step)
     return step;
 }
 
-/* ---- words; the builder owns them ---- */
+/* What a leader has sent to a learner before NEWLEADER. */
+struct catch_up {
+    const struct message_row *choice, *arrived; /* DIFF, TRUNC or SNAP; and the last entry that has arrived, or that */
+    int32_t method;
+    int64_t zxid; /* of the choice */
+    guint count;  /* of the entries behind it */
+    int64_t first_zxid, last_zxid;
+};
+
+/* Returns false unless the message with this index begins one. */
+bool catch_up_read(const struct record *record, guint index, struct catch_up *catch_up);
+
+/* ---- words; the lesson owns them ---- */
 
 const char *words_of(struct lesson_builder *builder, const char *format, ...) G_GNUC_PRINTF(2, 3);
 const char *words_taken(struct lesson_builder *builder, char *text); /* makes it printable, and frees it */
 const char *words_of_node(struct lesson_builder *builder, int32_t node);
 const char *words_of_nodes(struct lesson_builder *builder, const GArray *nodes); /* int32_t: "A, B and C" */
 const char *words_of_servers(struct lesson_builder *builder, uint64_t numbers);  /* a mask of servers or sites */
+const char *words_of_server(struct lesson_builder *builder, int64_t number);
+const char *words_of_zxid(struct lesson_builder *builder, int64_t zxid);                       /* "2.3" */
+const char *words_of_entries(struct lesson_builder *builder, const struct catch_up *catch_up); /* "1.4 (/x = 2)" */
 const char *words_of_duration(struct lesson_builder *builder, int64_t length_ns);
 const char *words_of_write(struct lesson_builder *builder,
                            const struct operation_row *call); /* "x = 11", "delete /x" */
@@ -81,7 +97,7 @@ const char *words_of_minority(struct lesson_builder *builder, const struct timel
 /* The rest of an outage's cause names settings, which a lecture does without. */
 const char *words_of_cause(struct lesson_builder *builder, const struct outage_phase *phase);
 
-/* " The scenario ties client-1 to server-3.", or "" if the client may use all servers. */
+/* " The scenario ties client-1 to server-3.", or "" if each majority has a server that it may use. */
 const char *words_of_tie(struct lesson_builder *builder, int32_t client);
 
 /* ---- the topics ---- */
@@ -94,5 +110,7 @@ void tell_sessions(struct lesson_builder *builder);
 void tell_requests(struct lesson_builder *builder);
 void tell_applications(struct lesson_builder *builder);
 void tell_headline(struct lesson_builder *builder);
+void tell_labels(struct lesson_builder *builder);
+void tell_envelopes(struct lesson_builder *builder);
 
 #endif

@@ -13,7 +13,8 @@ struct site {
     uint32_t asked;                                          /* mask: who got that question */
     const struct message_row *answers[COMMIT_SITES_MAX + 1]; /* the first of each site to it */
     bool has_asked, has_decided, has_restarted;
-    bool has_refused; /* its vote is no, which says all */
+    bool has_refused;       /* its vote is no, which says all */
+    bool has_just_prepared; /* last of all that it needs, so its decision follows at once */
 
     /* Only site_at_write() fills these. */
     struct commit_message heard;    /* the message that has prompted the write */
@@ -35,6 +36,24 @@ static uint32_t bit_of(const struct lesson_builder *builder, int32_t node)
 static const char *sender_of(struct lesson_builder *builder, const struct site *site)
 {
     return words_of_servers(builder, site_bit(site->heard.sender));
+}
+
+/* The mask of the sites that get a message of this type from the step that has made the observation. */
+static uint32_t told_by(const struct lesson_builder *builder, const struct observation_row *said,
+                        enum commit_message_type type)
+{
+    const struct record *record = builder->record;
+    const struct step_row *step = step_that_made(record, said->seq);
+    uint32_t sites = 0;
+    for (guint i = messages_until(record, said->seq);
+         i < record->messages->len && step_has_seq(step, record_message_at(record, i)->seq); i++) {
+        const struct message_row *row = record_message_at(record, i);
+        struct commit_message message;
+        if (commit_message_read(record_octets(record, row->octets), &message) && message.type == type) {
+            sites |= bit_of(builder, row->to);
+        }
+    }
+    return sites;
 }
 
 /* "B has heard nothing for 2 s", or from whom it has not. */
@@ -79,6 +98,9 @@ static const char *reason_of_timeout(struct lesson_builder *builder, const struc
 /* Returns NULL if the input that prompted the write explains nothing. */
 static const char *reason_of_decision(struct lesson_builder *builder, const struct site *site, bool commits)
 {
+    if (site->has_just_prepared) {
+        return words_of(builder, WHO " knows that enough sites are now prepared to %s", commits ? "commit" : "abort");
+    }
     if (site->timeout != NULL) {
         return reason_of_timeout(builder, site, commits);
     }
@@ -130,24 +152,30 @@ static void tell_vote(struct lesson_builder *builder, struct site *site, const s
     propose(builder, step_of(said, WEIGHT_HIGH), "%s", words);
 }
 
+/* A site acknowledges an order, and gives orders if it has prepared by itself. */
 static void tell_prepared(struct lesson_builder *builder, struct site *site, const struct observation_row *said)
 {
-    const char *goal = said->type == OBSERVE_COMMIT_PRECOMMITTED ? "commit" : "abort";
-    struct proposal step = step_of(said, WEIGHT_HIGH);
-    if (site->timeout == NULL && (site->heard.type == COMMIT_PRECOMMIT || site->heard.type == COMMIT_PREABORT)) {
+    const bool commits = said->type == OBSERVE_COMMIT_PRECOMMITTED;
+    const char *goal = commits ? "commit" : "abort";
+    const uint32_t ordered = told_by(builder, said, commits ? COMMIT_PRECOMMIT : COMMIT_PREABORT);
+    const uint32_t acknowledged = told_by(builder, said, COMMIT_ACK);
+    const struct proposal step = step_of(said, WEIGHT_HIGH);
+    const char *deed =
+        ordered == 0 ? "prepares" : words_of(builder, "tells %s to prepare", words_of_servers(builder, ordered));
+    if (ordered == 0 && acknowledged != 0) {
         propose(builder, step,
                 WHO " get" S
                     " the message that %s has sent: prepare to %s. " AS("It acknowledges", "They acknowledge") " that.",
-                sender_of(builder, site), goal);
-    } else if (site->timeout == NULL && site->heard.type == COMMIT_VOTE) {
-        propose(builder, step, WHO " has a yes from everybody, so it tells all to prepare to commit.");
+                words_of_servers(builder, acknowledged), goal);
+    } else if (commits && site->question.type == COMMIT_CAN_COMMIT) {
+        propose(builder, step, WHO " has a yes from everybody, so it %s to commit.", deed);
     } else {
-        propose(builder, step, WHO " takes over. %s, so it tells them to prepare to %s.",
-                said->type == OBSERVE_COMMIT_PRECOMMITTED
-                    ? "Of the sites that answer, at least one is prepared to commit"
-                    : "The sites that answer cannot commit, but are a quorum for an abort",
-                goal);
+        propose(builder, step, WHO " takes over. %s, so it %s to %s.",
+                commits ? "Of the sites that answer, at least one is prepared to commit"
+                        : "The sites that answer cannot commit, but are a quorum for an abort",
+                deed, goal);
     }
+    site->has_just_prepared = ordered == 0 && acknowledged == 0;
 }
 
 static void tell_blocked(struct lesson_builder *builder, const struct observation_row *said)
@@ -234,6 +262,7 @@ static void take_observation(struct lesson_builder *builder, struct site *site, 
     } else if (said->type == OBSERVE_COMMIT_PRECOMMITTED || said->type == OBSERVE_COMMIT_PREABORTED) {
         tell_prepared(builder, &then, said);
     }
+    site->has_just_prepared = then.has_just_prepared;
     site->has_refused = then.has_refused;
     site->has_decided = then.has_decided;
 }
@@ -249,10 +278,12 @@ static void take_sent(struct lesson_builder *builder, struct site *site, const s
         memset(site->answers, 0, sizeof site->answers);
     }
     const struct step_row *timeout = timer_that_prompted(builder->record, row->seq, TIMER_COMMIT_TIMEOUT);
+    const struct proposal step = {row->sent_ns, row->seq, row->from, WEIGHT_HIGH, .look = STEP_PLAIN};
     if (message->type == COMMIT_INQUIRE && !site->has_asked && timeout != NULL) {
-        propose(builder, (struct proposal){row->sent_ns, row->seq, row->from, WEIGHT_HIGH, .look = STEP_PLAIN},
-                WHO " " HAS " heard nothing for %s, so " IT " ask" S " the others what they know.",
+        propose(builder, step, WHO " " HAS " heard nothing for %s, so " IT " ask" S " the others what they know.",
                 words_of_duration(builder, step_delay_ns(builder->record, timeout)));
+    } else if (message->type == COMMIT_INQUIRE && !site->has_asked) {
+        propose(builder, step, WHO " still " HAS " no decision, so " IT " ask" S " the others what they know.");
     }
     site->has_asked |= message->type == COMMIT_INQUIRE;
     site->question = *message;

@@ -150,6 +150,12 @@ static const char *words_of_downtime(struct lesson_builder *builder, bool *lasts
     return reason != NULL ? words_of(builder, "Writes stop: %s", reason) : "In the end, no quorum takes writes";
 }
 
+static bool has_held(const struct lesson_builder *builder, enum guarantee_id id)
+{
+    const struct verdict_row *row = verdict_named(builder->record, guarantee_info(id)->name);
+    return row != NULL && row->verdict == VERDICT_HOLDS && row->checked > 0;
+}
+
 static const char *words_of_peace(struct lesson_builder *builder)
 {
     const struct record *record = builder->record;
@@ -160,8 +166,7 @@ static const char *words_of_peace(struct lesson_builder *builder)
                 {GUARANTEE_ONE_MASTER, "One client leads at a time"},
                 {GUARANTEE_RULES, "The protocol keeps its rules"}};
     for (size_t i = 0; i < G_N_ELEMENTS(kept); i++) {
-        const struct verdict_row *row = verdict_named(record, guarantee_info(kept[i].id)->name);
-        if (row != NULL && row->verdict == VERDICT_HOLDS && row->checked > 0) {
+        if (has_held(builder, kept[i].id)) {
             return i == 0 && builder->shares_lock ? "The lock never has too many holders" : kept[i].words;
         }
     }
@@ -193,12 +198,13 @@ static const char *words_of_service(struct lesson_builder *builder)
         builder->lesson->end = LESSON_ENDS_WELL;
         return words_of(builder, "%s, and %s", words_of_peace(builder), worst);
     }
-    const struct verdict_row *durable =
-        verdict_named(builder->record, guarantee_info(GUARANTEE_DURABLE_ACKNOWLEDGED_WRITES)->name);
-    bool is_durable = durable != NULL && durable->verdict == VERDICT_HOLDS && durable->checked > 0;
-    worst = worst == NULL && builder->has_dropped && is_durable && builder->finding == NULL
-                ? "No acknowledged write is lost"
-                : worst;
+    if (worst == NULL && builder->finding == NULL) {
+        if (builder->has_dropped && has_held(builder, GUARANTEE_DURABLE_ACKNOWLEDGED_WRITES)) {
+            worst = "No acknowledged write is lost";
+        } else if (down != NULL && has_held(builder, GUARANTEE_FRESH_READS)) {
+            worst = "No read is stale";
+        }
+    }
     return down == NULL    ? worst != NULL ? worst : words_of_peace(builder)
               : worst == NULL ? down
                            : words_of(builder, "%s. %s", worst, down);

@@ -12,6 +12,7 @@
 #include "protocol/wire/op.h"
 #include "sim/record/added_requests.h"
 #include "sim/record/final_read.h"
+#include "sim/record/queries.h"
 
 #define FEW_REQUESTS 8U
 #define REQUESTS_MAX 30U
@@ -57,6 +58,55 @@ static const char *words_of_request(const struct told_request *request)
                                           : words_of(builder, "a read of %s", path_of(request));
 }
 
+/* ---- repetitions ---- */
+
+static bool is_repeated_by(const struct record *record, const struct operation_row *call,
+                           const struct operation_row *next)
+{
+    return call != NULL && next != NULL && !operation_is_answered(call) && call->returned_seq < next->invoked_seq &&
+           call->returned_ns != RECORD_NEVER && call->opcode == next->opcode && !operation_is_final_read(next) &&
+           bytes_equal(record_octets(record, call->path), record_octets(record, next->path)) &&
+           bytes_equal(record_octets(record, call->data), record_octets(record, next->data));
+}
+
+static bool is_repeated(const struct record *record, const struct operation_row *call)
+{
+    return is_repeated_by(record, call, first_operation(record, ANY_KIND, call->client, after_seq(call->invoked_seq)));
+}
+
+/* The latest attempt at the same request that has left the client, or NULL. */
+static const struct operation_row *attempt_before(const struct record *record, const struct operation_row *call)
+{
+    EACH_OPERATION_BACKWARDS (earlier, record, ANY_KIND, call->client, before_seq(call->invoked_seq)) {
+        if (!is_repeated_by(record, earlier, call)) {
+            return NULL;
+        }
+        if (earlier->outcome != OUTCOME_NOT_SENT) {
+            return earlier;
+        }
+    }
+    return NULL;
+}
+
+static bool has_effect(const struct lesson_builder *builder, const struct operation_row *call)
+{
+    const struct effect *effect = g_hash_table_lookup(builder->effects.by_call, call);
+    return effect != NULL && effect->type != OP_ERROR && effect->applied != NULL;
+}
+
+static void tell_repetition(const struct told_request *request, const struct operation_row *attempt)
+{
+    const struct operation_row *call = request->call;
+    const bool acts_twice = has_effect(request->builder, attempt) && has_effect(request->builder, call);
+    propose(request->builder,
+            (struct proposal){call->invoked_ns, call->invoked_seq, call->client, WEIGHT_HIGH, .look = STEP_PLAIN},
+            WHO " " HAS " had no answer to %s, so " IT " repeat" S " that request%s.%s", request->what,
+            request->timeline->nodes[call->client].server < 0 ? " as soon as " IT " can" : "",
+            acts_twice ? " The first attempt has survived, so the write takes effect twice." : "");
+}
+
+/* ---- the call ---- */
+
 static void tell_call(const struct told_request *request)
 {
     const struct operation_row *call = request->call;
@@ -67,7 +117,10 @@ static void tell_call(const struct told_request *request)
                                   : request->weight == WEIGHT_ADDED ? WEIGHT_USUAL
                                                                     : WEIGHT_DETAIL,
                                   .look = STEP_PLAIN};
-    if (operation_is_users(call)) {
+    const struct operation_row *attempt = attempt_before(request->builder->record, call);
+    if (attempt != NULL && call->outcome != OUTCOME_NOT_SENT) {
+        tell_repetition(request, attempt);
+    } else if (operation_is_users(call)) {
         propose(request->builder, step, WHO " ask" S " for %s.", request->what);
     } else if (server < 0) {
         if (call->outcome != OUTCOME_NOT_SENT) {
@@ -167,7 +220,12 @@ static const char *words_of_staleness(const struct told_request *request)
     for (guint i = 0; i < record->operations->len && record_operation_at(record, i)->invoked_seq < read->returned_seq;
          i++) {
         const struct operation_row *write = record_operation_at(record, i);
-        if (is_under_way(builder, write, read)) {
+        if (write->client == read->client && write->invoked_seq < read->invoked_seq && write->outcome == OUTCOME_OK &&
+            is_under_way(builder, write, read)) {
+            return words_of(builder, " It has waited behind the client's own write “%s”, which it must not miss.",
+                            words_of_write(builder, write));
+        }
+        if (write->client != read->client && is_under_way(builder, write, read)) {
             return words_of(builder, " The write “%s” is still under way, so a read may see it or not.",
                             words_of_write(builder, write));
         }
@@ -244,15 +302,18 @@ static void tell_failure(const struct told_request *request)
         : call->outcome == OUTCOME_NOT_SENT
             ? "it has no connection, and the server that it tries next does not let it in"
             : words_of(builder, "its connection to %s ended first", request->server);
-    const char *outcome = call->outcome == OUTCOME_NOT_SENT                            ? "cannot send"
-                          : call->outcome == OUTCOME_PENDING                           ? "gets no answer to"
-                          : opcode_is_update(call->opcode) || operation_is_users(call) ? "never learns what became of"
-                                                                                       : "gets no answer to";
+    const bool may_act = opcode_is_update(call->opcode) || operation_is_users(call);
+    const char *outcome = "gets no answer to";
+    if (call->outcome == OUTCOME_NOT_SENT) {
+        outcome = attempt_before(builder->record, call) != NULL ? "cannot repeat" : "cannot send";
+    } else if (may_act && call->outcome != OUTCOME_PENDING && !is_repeated(builder->record, call)) {
+        outcome = "never learns what became of";
+    }
     bool is_of_workload = step.weight < (operation_is_users(call) ? WEIGHT_ADDED : WEIGHT_HIGH);
     step.weight = MAX(step.weight, WEIGHT_HIGH);
     propose(builder, step, "%s %s %s: %s.%s%s", request->client, outcome, request->what, why,
             words_of_dependence(request), tie);
-    if (!builder->has_stale_read && !is_of_workload) {
+    if (!builder->has_stale_read && !is_of_workload && !is_repeated(builder->record, call)) {
         builder->trouble = words_of(builder, "%s %s %s", request->client, outcome, request->what);
     }
     outage_causes_free(causes);
@@ -316,7 +377,14 @@ static void tell_request(struct told_request *request)
 
 /* ---- which requests ---- */
 
-/* Of a workload's many writes, the first one after the last fault shows what that does. */
+/* An attempt that has not left its client tells nothing if another one follows. */
+static bool is_idle_attempt(const struct record *record, const struct operation_row *call)
+{
+    return call->outcome == OUTCOME_NOT_SENT && is_repeated(record, call);
+}
+
+/* Of a workload's many writes, the first one after the last fault shows what that does.  If it is a repetition, so
+ * does the attempt before it. */
 static void choose_after_fault(const struct record *record, enum weight *weights)
 {
     uint64_t after = 0;
@@ -326,8 +394,14 @@ static void choose_after_fault(const struct record *record, enum weight *weights
     }
     for (guint i = 0; i < record->operations->len; i++) {
         const struct operation_row *call = record_operation_at(record, i);
-        if (call->invoked_seq > after && (call->opcode == OP_SET_DATA || operation_is_users(call))) {
+        if (call->invoked_seq > after && !is_idle_attempt(record, call) &&
+            (call->opcode == OP_SET_DATA || operation_is_users(call) || attempt_before(record, call) != NULL)) {
+            const struct operation_row *attempt = attempt_before(record, call);
             weights[i] = MAX(weights[i], WEIGHT_USUAL);
+            if (attempt != NULL) {
+                enum weight *weight = &weights[index_of_operation(record, attempt)];
+                *weight = MAX(*weight, WEIGHT_USUAL);
+            }
             return;
         }
     }
@@ -393,7 +467,8 @@ void tell_requests(struct lesson_builder *builder)
                           opcode_is_read(call->opcode);
         if (weights[i] != WEIGHT_DETAIL && (count < REQUESTS_MAX || weights[i] == WEIGHT_ADDED) && is_request &&
             call->parent == 0 && !operation_is_final_read(call) &&
-            call->invoked_ns <= builder->order->scenario->run_for_ns && !is_followed_by_create(record, i)) {
+            call->invoked_ns <= builder->order->scenario->run_for_ns && !is_followed_by_create(record, i) &&
+            !is_idle_attempt(record, call)) {
             tell_request(&(struct told_request){builder, call, timeline, stale, .weight = weights[i]});
             count++;
         }

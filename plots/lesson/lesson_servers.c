@@ -4,6 +4,7 @@
 #include "checker/explanations/step_down.h"
 #include "plots/lesson/lesson_builder.h"
 #include "protocol/wire/packet.h"
+#include "sim/record/queries.h"
 #include "sim/record/steps.h"
 
 /* What the record has said of one server so far. */
@@ -20,16 +21,6 @@ struct ensemble {
     bool has_elected;
     int64_t served_ns; /* since when the latest leader does */
 };
-
-static const char *words_of_zxid(struct lesson_builder *builder, int64_t zxid)
-{
-    return words_of(builder, "%u.%u", (unsigned)zxid_epoch(zxid), (unsigned)zxid_counter(zxid));
-}
-
-static const char *words_of_server(struct lesson_builder *builder, int64_t number)
-{
-    return words_of_servers(builder, UINT64_C(1) << (number & 63));
-}
 
 /* ---- the election ---- */
 
@@ -176,31 +167,61 @@ static const char *words_of_snapshot(const struct server_story *leader, int64_t 
     int64_t last = leader == NULL || leader->first_vote == NULL ? -1 : leader->first_vote->looking.own_zxid;
     bool is_current = leader != NULL && zxid_epoch(own) == leader->accepted_epoch;
     if (last < 0 || zxid_counter(own) == 0 || (!is_current && zxid_epoch(own) < zxid_epoch(last))) {
-        return "sends a snapshot of all data";
+        return "sends SNAP, a snapshot of all data";
     }
     return is_current || own <= last
-               ? "sends a snapshot of all data, because it no longer keeps all later entries ready"
-               : "sends a snapshot of all data, because it lacks that entry and has committed others since";
+               ? "sends SNAP, a snapshot of all data, because it no longer keeps all later entries ready"
+               : "sends SNAP, a snapshot of all data, because it lacks that entry and has committed others since";
+}
+
+/* Apache's server may write several packets at once, and then none is found. */
+static bool find_catch_up(const struct record *record, const struct observation_row *said, struct catch_up *catch_up)
+{
+    for (guint i = messages_until(record, said->seq); i-- > 0;) {
+        const struct message_row *row = record_message_at(record, i);
+        if (row->to == said->node && row->delivered_seq != 0 && row->delivered_seq <= said->seq &&
+            catch_up_read(record, i, catch_up)) {
+            return catch_up->method == said->sync_received.method && catch_up->zxid == said->sync_received.zxid;
+        }
+    }
+    return false;
+}
+
+/* The step lasts from the leader's choice until the learner's log has changed. */
+static struct proposal step_of_catch_up(const struct lesson_builder *builder, const struct observation_row *said,
+                                        const struct catch_up *catch_up)
+{
+    const struct observation_row *next =
+        first_observation(builder->record, KINDS(OBSERVE_SNAPSHOT_LOADED, OBSERVE_STEPPED_DOWN, OBSERVE_RECOVERED),
+                          said->node, after_seq(said->seq));
+    const bool loads = catch_up->method != PACKET_DIFF && next != NULL && next->type == OBSERVE_SNAPSHOT_LOADED;
+    struct proposal step = detail_of(builder, loads ? next : said);
+    if (catch_up->arrived->delivered_seq > step.seq) {
+        step.seq = catch_up->arrived->delivered_seq;
+        step.time_ns = catch_up->arrived->delivered_ns;
+    }
+    step.length_ns = step.time_ns - catch_up->choice->sent_ns;
+    return step;
 }
 
 static void tell_synchronisation(const struct ensemble *ensemble, const struct observation_row *said)
 {
     struct lesson_builder *builder = ensemble->builder;
-    int64_t own = said->sync_received.own_zxid, until = said->sync_received.zxid;
-    int32_t leader = record_server_node(builder->record, said->sync_received.leader);
+    const int64_t own = said->sync_received.own_zxid;
+    const int32_t leader = record_server_node(builder->record, said->sync_received.leader);
+    struct catch_up catch_up;
+    const bool is_found = find_catch_up(builder->record, said, &catch_up);
     const char *means = words_of_snapshot(leader < 0 ? NULL : &ensemble->servers[leader], own);
     if (said->sync_received.method == PACKET_TRUNC) {
-        means = words_of(builder, "lacks what follows %s there, so it orders that to be dropped",
-                         words_of_zxid(builder, until));
+        means = words_of(builder, "lacks what follows %s there, so it sends TRUNC to have that dropped",
+                         words_of_zxid(builder, said->sync_received.zxid));
     } else if (said->sync_received.method == PACKET_DIFF) {
-        /* The start of an epoch is no entry, and the leader's last one is then that of its vote. */
-        const struct observation_row *vote = leader < 0 ? NULL : ensemble->servers[leader].first_vote;
-        until = zxid_counter(until) == 0 && vote != NULL ? vote->looking.own_zxid : until;
-        means = until > own && zxid_counter(until) != 0
-                    ? words_of(builder, "is at %s, so it sends the missing entries", words_of_zxid(builder, until))
-                    : "has no committed entry to add";
+        means = !is_found             ? "sends a DIFF with whatever is missing"
+                : catch_up.count == 0 ? "has no entry to add, so it sends an empty DIFF"
+                                      : words_of(builder, "sends the missing entries in a DIFF: %s",
+                                                 words_of_entries(builder, &catch_up));
     }
-    propose(builder, detail_of(builder, said),
+    propose(builder, is_found ? step_of_catch_up(builder, said, &catch_up) : detail_of(builder, said),
             WHO " find" S " the leader %s. " AS("Its", "Their") " last zxid is %s. The leader %s.",
             words_of_server(builder, said->sync_received.leader), words_of_zxid(builder, own), means);
 }

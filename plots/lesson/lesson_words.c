@@ -58,6 +58,16 @@ const char *words_of_servers(struct lesson_builder *builder, uint64_t numbers)
     return words_of_nodes(builder, nodes);
 }
 
+const char *words_of_server(struct lesson_builder *builder, int64_t number)
+{
+    return words_of_node(builder, record_server_node(builder->record, number));
+}
+
+const char *words_of_zxid(struct lesson_builder *builder, int64_t zxid)
+{
+    return words_of(builder, "%u.%u", (unsigned)zxid_epoch(zxid), (unsigned)zxid_counter(zxid));
+}
+
 const char *words_of_duration(struct lesson_builder *builder, int64_t length_ns)
 {
     double ms = (double)length_ns / 1e6;
@@ -144,7 +154,7 @@ const char *words_of_tie(struct lesson_builder *builder, int32_t client)
         number += node <= client && record_node_at(record, node)->server == 0;
     }
     const struct script *script = script_of(builder->order->scenario->scripts, number);
-    if (script == NULL || script->server_count == 0 || script->server_count >= servers) {
+    if (script == NULL || script->server_count == 0 || 2 * script->server_count > servers) {
         return "";
     }
     uint64_t numbers = 0;

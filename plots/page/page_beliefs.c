@@ -142,7 +142,6 @@ static void tell_recovered(struct builder *builder, int32_t node, const struct o
     life->epoch = said->recovered.current_epoch;
     tell(builder, node, PAGE_FIELD_LOGGED, (uint64_t)life->logged);
     tell(builder, node, PAGE_FIELD_COMMITTED, (uint64_t)life->committed);
-    tell(builder, node, PAGE_FIELD_ELECTED, 0);
     tell_epoch(builder, node);
     become_words(builder, node, "usual", "starts");
 }
@@ -153,7 +152,6 @@ static void tell_elected(struct builder *builder, int32_t node, const struct obs
     int32_t leader = node_of_server(record, said->elected.leader);
     if (leader >= 0) {
         char *name = node_name_of(record, leader);
-        tell(builder, node, PAGE_FIELD_ELECTED, page_text(builder->data, name));
         become(builder, node, "usual",
                leader == node ? page_text(builder->data, "elected; gathers a quorum")
                               : page_text_printf(builder->data, "elected %s; synchronises", name));
@@ -190,7 +188,6 @@ static bool tell_of_role(struct builder *builder, int32_t node, const struct obs
         return true;
     case OBSERVE_STEPPED_DOWN:
         tell_peer(builder, node, -1);
-        tell(builder, node, PAGE_FIELD_ELECTED, 0);
         become(builder, node, "usual",
                page_text_printf(builder->data, "stepped down (%s)",
                                 step_down_reason_name((enum step_down_reason)said->stepped_down.reason)));
@@ -380,7 +377,6 @@ static void tell_fault(struct builder *builder, const struct fault_row *row)
     struct life *life = &builder->lives[row->node];
     if (fault_ends_process(row->kind)) {
         tell_peer(builder, row->node, -1);
-        tell(builder, row->node, PAGE_FIELD_ELECTED, 0);
     } else if (row->kind == FAULT_RESTART && life->has_states) {
         *life = (struct life){.has_states = true};
         tell_own_state(builder, row->node, builder->own_states.first);

@@ -51,9 +51,8 @@ enum page_field {
     PAGE_FIELD_SAID,  /* the last observation of an own protocol's node whose role is its state */
     PAGE_FIELD_TOKEN, /* with which it plays its role */
     PAGE_FIELD_SESSION_ID,
-    PAGE_FIELD_ELECTED, /* the name of the server that it has elected, until it steps down */
 };
-#define PAGE_FIELD_COUNT 14
+#define PAGE_FIELD_COUNT 13
 
 struct page_row {
     int64_t time_ns;

@@ -1,7 +1,8 @@
 /* What zksim decided and decoded, as objects: plots/page/page_data.h says what the numbers are. */
 "use strict";
 
-/** @typedef {{time: number, kind: number, from: number, to: number, label: string, detail: string, zxid: string, session: string, paths: string[], look: string, flags: number}} Row */
+/** @typedef {{time: number, kind: number, from: number, to: number, label: string, detail: string, zxid: string, session: string, paths: string[], look: string, flags: number,
+ *     isCatchUp?: boolean}} Row */
 /** @typedef {{time: number, rows: Row[], gap: number}} Item  a line of the diagram; `gap`: so long after the one before */
 /** @typedef {{times: number[], values: string[]}} Series */
 /** @typedef {{from: number, until: number, node: number, field: number, text: string}} Span */
@@ -13,7 +14,7 @@ const LOST = 1, LATE = 2, LEADER = 4, STORY = 8, ALIVE = 16, HAS_FIELDS = 32, CH
  * @param {Row} row */
 const isDropped = (row) => (row.flags & (LOST | LATE)) === LOST;
 const LOOK = 0, ROLE = 1, EPOCH = 2, LOGGED = 3, COMMITTED = 4, PEER = 5, SESSION = 6, HOLDS = 7, WAITS = 8, WATCHES = 9, SAID = 10;
-const TOKEN = 11, SESSION_ID = 12, ELECTED = 13, FIELDS = 14;
+const TOKEN = 11, SESSION_ID = 12, FIELDS = 13;
 const LINE = 24, MARGIN = 92, RIGHT = 64, GAP_US = 50000;
 
 /* ---- the data ------------------------------------------------------------------------------------------------------ */

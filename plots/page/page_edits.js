@@ -9,6 +9,8 @@ const changes = lesson.changes ?? {request: '{"edits":[]}', kinds: [], nodes: []
 /** @type {Edit[]} */
 const edits = JSON.parse(changes.request).edits;
 
+const AFTER_CLICK_MS = 100;
+
 const chosen = {
     /** @type {number[]} */ nodes: [],
     /** @type {?Flight} */ flight: null,
@@ -257,10 +259,14 @@ function chooseInRing(event) {
     return true;
 }
 
-const focusActions = () =>
-    /** @type {?HTMLElement} */ ((actionPanel.hidden ? networkActions : actionPanel)
-        .querySelector("button:not(#cancel)"))
-        ?.focus({preventScroll: true});
+/** On a phone they are below the picture. */
+const revealActions = () => actionPanel.hidden || actionPanel.scrollIntoView({block: "nearest"});
+
+function focusActions() {
+    const actions = actionPanel.hidden ? networkActions : actionPanel;
+    /** @type {?HTMLElement} */ (actions.querySelector("button:not(#cancel)"))?.focus({preventScroll: true});
+    revealActions();
+}
 
 /** The ring is drawn anew for each frame, so the focus has to be put back. */
 let focusedId = "";
@@ -292,6 +298,10 @@ function takeClicks() {
     ringDrawing.addEventListener("pointerdown", (event) => {
         if (event.button === 0 && !chooseInRing(event) && !actionPanel.hidden) chooseFlight(null);
     });
+    /* A tap's click follows the release, and must not hit a button that has moved under the finger. */
+    ringDrawing.addEventListener("pointerdown", () =>
+        document.addEventListener("pointerup", () => setTimeout(revealActions, AFTER_CLICK_MS), {once: true}));
+    valueField.addEventListener("keydown", ({key}) => key === "Enter" && document.getElementById("do-write")?.click());
     ringStage.addEventListener("keydown", (event) => {
         if ((event.key === " " || event.key === "Enter") && chooseInRing(event)
             && event.key === "Enter") focusActions();

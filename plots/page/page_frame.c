@@ -22,6 +22,7 @@ EMBED(page_beliefs_script, "plots/page/page_beliefs.js");
 EMBED(page_main_script, "plots/page/page.js");
 EMBED(page_edits_script, "plots/page/page_edits.js");
 EMBED(page_host_script, "plots/page/page_host.js");
+EMBED(page_labels_script, "plots/page/page_labels.js");
 EMBED(page_stage_script, "plots/page/page_stage.js");
 EMBED(page_panels_script, "plots/page/page_panels.js");
 EMBED(page_lesson_script, "plots/page/page_lesson.js");
@@ -161,7 +162,7 @@ bool page_frame_add_lesson(GString *page, const char *json, bool may_ask_its_ser
     g_string_replace(page, NO_SOURCES, may_ask_its_server ? NO_SOURCES "connect-src 'self'; " : NO_SOURCES, 1);
     g_string_truncate(page, page->len - strlen(ENDING));
     g_string_append_printf(page, "<script type=\"application/json\" id=\"lesson\">%s</script>\n", json);
-    g_string_append_printf(page, "<script>\n%s%s%s%s%s</script>\n" ENDING, page_host_script, page_stage_script,
-                           page_edits_script, page_panels_script, page_lesson_script);
+    g_string_append_printf(page, "<script>\n%s%s%s%s%s%s</script>\n" ENDING, page_host_script, page_labels_script,
+                           page_stage_script, page_edits_script, page_panels_script, page_lesson_script);
     return true;
 }

@@ -33,7 +33,7 @@
  * @property {string} end  "well", "trouble" or "violation"
  * @property {?string} price
  * @property {string} verdict
- * @property {?string} result  the last line of `zksim run`, unless the lesson is the gallery's
+ * @property {string} result  the last line of `zksim run`
  * @property {string} seed
  * @property {Step[]} steps
  * @property {Record<string, [string, string]>} entries  whole and brief, by column, term and variant
@@ -41,6 +41,9 @@
  * @property {boolean} lacksEntries  because there are too many
  * @property {{time: number, look: string, title: ?string, items: string[]}[]} boxes
  * @property {[string, string][]} watched  the path of an ephemeral znode, and its name in a client's "watches ..."
+ * @property {[number, number, ?string, string[], string[], number, number, string][]} labels  see page_labels.js
+ * @property {[number, number, number, string, string, boolean][]} envelopes  sent, from, to, the name of the message,
+ *     the words in its place, and whether it begins a catch-up
  * @property {string[]} tokens
  * @property {boolean} hasElection  the clients hold an election, so a holder is called the leader
  * @property {[number, number, number, number, boolean, string][]} timers  node, armed, due, ended, whether it

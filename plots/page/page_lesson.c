@@ -4,6 +4,7 @@
 #include "checker/drivers/expect/expect.h"
 #include "checker/history/history.h"
 #include "checker/subjects/lives.h"
+#include "plots/diagram/diagram.h"
 #include "plots/page/page.h"
 #include "plots/page/page_data.h"
 #include "plots/page/page_frame.h"
@@ -255,6 +256,55 @@ static void add_pictures(GString *json, const struct lesson *lesson)
     json_array_end(json);
 }
 
+static void add_wordings(GString *json, struct wordings wordings)
+{
+    json_array(json, NULL);
+    if (wordings.whole != NULL) {
+        json_string(json, NULL, wordings.whole);
+        json_string(json, NULL, wordings.brief);
+    }
+    json_array_end(json);
+}
+
+/* A long run has many, so they are arrays. */
+static void add_labels(GString *json, const struct lesson *lesson)
+{
+    json_array(json, "labels");
+    for (guint i = 0; i < lesson->labels->len; i++) {
+        const struct lesson_label *label = &g_array_index(lesson->labels, struct lesson_label, i);
+        g_autofree char *flags = g_strconcat(label->is_of_fault ? "f" : "", label->is_paused ? "p" : "",
+                                             label->is_blocked ? "b" : "", label->has_lost_connection ? "l" : "", NULL);
+        json_array(json, NULL);
+        json_int(json, NULL, label->time_ns / NS_PER_US);
+        json_int(json, NULL, label->node);
+        json_string(json, NULL, label->look);
+        add_wordings(json, label->role);
+        add_wordings(json, label->detail);
+        json_int(json, NULL, label->server);
+        json_int(json, NULL, label->stalled_until_ns / NS_PER_US);
+        json_string(json, NULL, flags);
+        json_array_end(json);
+    }
+    json_array_end(json);
+}
+
+static void add_envelopes(GString *json, const struct record *record, const struct lesson *lesson)
+{
+    json_array(json, "envelopes");
+    for (guint i = 0; i < lesson->envelopes->len; i++) {
+        const struct lesson_envelope *envelope = &g_array_index(lesson->envelopes, struct lesson_envelope, i);
+        json_array(json, NULL);
+        json_int(json, NULL, envelope->message->sent_ns / NS_PER_US);
+        json_int(json, NULL, envelope->message->from);
+        json_int(json, NULL, envelope->message->to);
+        json_string(json, NULL, diagram_name_message(record, envelope->message));
+        json_string(json, NULL, envelope->text);
+        json_bool(json, NULL, envelope->is_catch_up);
+        json_array_end(json);
+    }
+    json_array_end(json);
+}
+
 /* The leader times a session, but the page shows that at its client. */
 static int32_t node_of_timer(const struct record *record, const struct timer_run *run)
 {
@@ -310,7 +360,7 @@ static struct lesson_order order_of(const struct page_lesson *page)
     const struct record *record = page->record;
     const struct verdict_row *about = page->guarantee == NULL ? NULL : verdict_named(record, page->guarantee);
     struct lesson_order order = {
-        record, page->scenario,
+        record, page->scenario, node_states_changes(page->states),
         .violation = about != NULL && about->verdict == VERDICT_VIOLATED ? about : diagnosis_violation(record, NULL)};
     order.edits = page->edited == NULL ? NULL : page->edited->edits;
     order.violation_ns = order.violation == NULL ? 0 : page_opens_ns(record, order.violation);
@@ -330,18 +380,16 @@ struct lesson *page_lesson_tell(const struct page_lesson *page)
     return lesson;
 }
 
-/* A run that fails on the command line gets no tick.  The gallery's cures are meant to miss `expect violated`, and so
- * may a user's changes to its lessons. */
+/* A run that fails on the command line gets no tick. */
 static void add_result(GString *json, const struct page_lesson *page, enum lesson_end end)
 {
     static const char *const ends[] = {
         [LESSON_ENDS_WELL] = "well", [LESSON_ENDS_IN_TROUBLE] = "trouble", [LESSON_ENDS_IN_VIOLATION] = "violation"};
     struct check_outcome outcome = {0};
     const bool fails = !judge(page->scenario, page->record, &outcome);
-    const bool is_own = page->guarantee == NULL;
-    g_autofree char *result = is_own ? judge_conclusion(page->record, &outcome) : NULL;
+    g_autofree char *result = judge_conclusion(page->record, &outcome);
     g_autofree char *seed = g_strdup_printf("%" G_GUINT64_FORMAT, page->record->run.seed);
-    json_string(json, "end", ends[is_own && fails && end == LESSON_ENDS_WELL ? LESSON_ENDS_IN_TROUBLE : end]);
+    json_string(json, "end", ends[fails && end == LESSON_ENDS_WELL ? LESSON_ENDS_IN_TROUBLE : end]);
     json_string(json, "result", result);
     json_string(json, "seed", seed);
     outcome_clear(&outcome);
@@ -367,7 +415,9 @@ char *page_lesson_json(const struct page_lesson *page)
     json_string(json, "verdict", verdict);
     add_steps(json, lesson);
     add_pictures(json, lesson);
-    add_timers(json, record, lesson, timers_runs(page->timers));
+    add_labels(json, lesson);
+    add_envelopes(json, record, lesson);
+    add_timers(json, record, lesson, timers_runs(node_states_timers(page->states)));
     if (page->edited != NULL) {
         add_changes(json, page, lesson);
     }

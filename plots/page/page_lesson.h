@@ -6,13 +6,12 @@
 #define PLOTS_PAGE_PAGE_LESSON_H
 
 #include "checker/drivers/debug/edits.h"
-#include "checker/drivers/debug/timers.h"
 #include "plots/lesson/lesson.h"
 
 struct page_lesson {
     const struct record *record;
     const struct scenario *scenario; /* of the edited text */
-    const struct timers *timers;
+    const struct node_states *states;
     const char *title;
     const char *guarantee;        /* that an example of the gallery is about; NULL: the page opens at its verdict */
     const char *price;            /* the guarantee that its cure gives up, or NULL */

@@ -2,7 +2,8 @@
 
 /** @typedef {{key: string, time: number, rows: Row[]}} Round  equal events, such as all votes, up to `time` */
 
-const PROMPT_US = 500000, GLIDE_MS = 700, EVENTS_MAX = 60;
+const PROMPT_US = 500000, GLIDE_MS = 700, EVENTS_MAX = 60, RECOVERY_MS = 8000;
+const LAPTOP = {width: 1280, height: 720};
 /** @type {Record<string, string>} */
 const LOOK_WORDS = {fault: " · ϟ a fault begins or ends", harm: " · ✗ the violation"};
 
@@ -110,6 +111,7 @@ const stepOn = (way) => goToStep(place.step + (way < 0 && cursorTime() > lesson.
 function showEnd() {
     sight.isShown = true;
     goToStep(endStep);
+    outcome.scrollIntoView({block: "nearest"});
 }
 
 /** @param {number} step */
@@ -201,7 +203,8 @@ function rowsOfStep() {
     const {from, time, nodes: actors} = lesson.steps[place.step];
     if (player.isPlaying || player.drawnTime !== null) return [];
     return place.event?.rows ?? (cursorTime() - time > 1 ? [] : playedRows.filter((row) =>
-        row.kind === MESSAGE && row.time >= from && row.time <= time && actors.includes(row.from)));
+        row.kind === MESSAGE && row.time >= from && row.time <= time
+        && actors.includes(row.isCatchUp ? row.to : row.from)));
 }
 
 /* ---- the timeline ---- */
@@ -237,7 +240,7 @@ const outcome = element("div", {id: "outcome", class: `ends-${lesson.end}`, role
             `${{well: "✓", trouble: "⚠", violation: "✗"}[lesson.end]} ${lesson.headline}`),
     element("p", {}, ...lesson.price === null ? [] : [element("b", {id: "price"}, `The price: ${lesson.price}. `)],
             element("span", {id: "verdict"}, lesson.verdict)),
-    ...lesson.result === null ? [] : [element("p", {id: "result"}, `Result: ${lesson.result}`)]);
+    element("p", {id: "result", title: "the last line of 'zksim run'"}, `Result: ${lesson.result}`));
 const otherLink = document.getElementById("other");
 if (otherLink && !document.querySelector(".of-cure")) {
     outcome.append(namedButton("to-cure", "See the cure ▶", () => otherLink.click()));
@@ -262,7 +265,17 @@ function saveScenario() {
     editStatus.replaceChildren("To see it again: ", element("code", {}, changes.command));
 }
 
-const undoButton = namedButton("undo", "Undo", () => changeTo(edits.slice(0, -1)), "the last change (u)");
+/** The edits since the run last began anew. */
+const presentEdits = edits.slice(edits.map(({kind}) => kind).lastIndexOf("start-again") + 1);
+const isChanged = presentEdits.some(({kind}) => kind !== "servers");
+
+function undo() {
+    const isOfServers = edits[edits.length - 1].kind === "servers";
+    const earlier = edits.slice(0, edits[edits.length - 2]?.kind === "start-again" ? -2 : -1);
+    runWith({edits: earlier}, isOfServers ? 0 : cursorTime());
+}
+
+const undoButton = namedButton("undo", "Undo", undo, "the last change (u)");
 const calmButton = namedButton("calm", "No faults", () => changeTo([...edits, {kind: "remove-all"}]),
                                "remove all faults and added requests");
 const againButton = namedButton("again", "Start again", () => runWith({edits: []}, null), "undo all changes");
@@ -271,13 +284,13 @@ const loadButton = namedButton("load", "Load these messages",
 for (const one of [againButton, undoButton]) one.toggleAttribute("disabled", edits.length === 0);
 calmButton.toggleAttribute("disabled", changes.removable.length === 0);
 
-/** Other servers make another run, in which the faults would hit other things.  So they go, also the lesson's own. */
+/** Other servers make another run, in which the user's changes would hit other things.  So the run begins without. */
 function serverChoice() {
     if (changes.serverCounts.length === 0 || !ringMembers.some((node) => nodes[node].kind === "server")) return [];
     const choice = /** @type {HTMLSelectElement} */ (element("select",
         {id: "servers", "aria-label": "The number of servers", change: () => {
-            runWith({edits: [{kind: "remove-all"}, {kind: "servers", number: Number(choice.value)}]},
-                    host.isCompact ? null : 0)
+            runWith({edits: [...edits, ...isChanged ? [{kind: "start-again"}] : [],
+                             {kind: "servers", number: Number(choice.value)}]}, host.isCompact ? null : 0)
                 .then(() => { choice.value = String(changes.servers); }); /* this page stays if the run is refused */
         }}, ...sortedOnce([...changes.serverCounts, changes.servers]).map((value) =>
             element("option", {value}, `${value} server${value === 1 ? "" : "s"}`))));
@@ -305,6 +318,13 @@ function navigation() {
     return links ? [links] : [];
 }
 
+/** A window that is larger than a laptop's may be a lecture hall's, so all grows with it. */
+function fitScreen() {
+    const scale = host.isCompact ? 1 : Math.max(Math.min(innerWidth / LAPTOP.width, innerHeight / LAPTOP.height), 1);
+    document.getElementById("lesson-screen")?.style.setProperty("--scale", String(scale));
+    fitSentence();
+}
+
 function layOutLesson() {
     const servers = serverChoice();
     const tools = [undoButton, againButton, calmButton, namedButton("save", "Save", saveScenario), ...servers,
@@ -320,13 +340,13 @@ function layOutLesson() {
         element("div", {id: "stage"}, ringStage, stageCaption),
         element("div", {id: "dock"}, actionPanel, hint, outcome, element("div", {id: "offers"}, ...lesson.changes
             ? [...mayLead ? [crashButton] : [], networkActions] : [])),
-        element("div", {id: "controls"}, backButton, nextButton, playButton,
+        element("div", {id: "controls"}, backButton, nextButton, playButton, playSpeed,
                 element("div", {id: "timeline"}, timeSlider, timeMarks), clockFace,
                 ...host.isCompact ? [againButton, ...servers] : [showButton]),
         element("div", {id: "side"}, element("div", {id: "panel-buttons"}, ...panelButtons), boxPanel,
                 ...panels.map(([, panel]) => panel)),
         ...host.isCompact ? [] : [element("div", {id: "about"}, element("h1", {id: "title"}, title),
-            ...edits.length > 0 ? [element("p", {id: "changed"}, edits.some(({kind}) => kind === "remove-all")
+            ...isChanged ? [element("p", {id: "changed"}, presentEdits.some(({kind}) => kind === "remove-all")
                 ? "without its own faults" : "with your changes")] : [],
             ...lesson.changes ? [element("div", {id: "tools"}, ...tools)] : [], stepList,
             ...navigation())]), help);
@@ -335,7 +355,8 @@ function layOutLesson() {
     ringDrawing.setAttribute("role", "group");
     document.title = title;
     document.body.classList.add("is-lesson", ...host.isCompact ? ["is-compact"] : []);
-    window.addEventListener("resize", fitSentence);
+    window.addEventListener("resize", fitScreen);
+    fitScreen();
     for (const key of ["r", "f", "F", "l", "L", "s", "S", "/"]) delete keys[key];
     for (const [key, way] of Object.entries({ArrowRight: 1, PageDown: 1, ArrowLeft: -1, PageUp: -1})) {
         ringKeys[key] = keys[key] = () => stepOn(way);
@@ -359,7 +380,17 @@ function goOnFrom(time, isRequest) {
 function playFirstScreen() {
     pauseAt(lesson.steps.find(({time}) => time >= openingEnd)?.time ?? 0);
     if (!prefersStill()) playFrom(player.time, 0);
-    if (edits.every(({time}) => time === undefined)) player.onEnd = playFirstScreen;
+    if (presentEdits.every(({time}) => time === undefined)) player.onEnd = playFirstScreen;
+}
+
+/** From each fault until a server begins to lead, unless another fault comes first.  A visitor will not wait long. */
+function recoveries() {
+    const faults = lesson.steps.filter(({look}) => look === "fault").map(({time}) => time);
+    const leaders = lesson.labels.filter(([, , look]) => look === "leads").map(([time]) => time);
+    return faults.flatMap((from, at) => {
+        const until = leaders.find((time) => time > from) ?? Infinity;
+        return until < (faults[at + 1] ?? end) ? [{from, until, ms: RECOVERY_MS}] : [];
+    });
 }
 
 /** @param {?Instant} instant */
@@ -391,6 +422,8 @@ function openLesson(instant) {
 /** @param {number} time */
 function drawLesson(time) {
     followTime();
+    const atOnce = lesson.steps.flatMap(({time: when, look}, at) => when === time && look === "fault" ? [at] : []);
+    stageMoment.isBeforeFault = !player.isPlaying && !place.event && atOnce[0] > place.step;
     drawStage(time, place.step);
     if (lesson.changes) makeRingClickable();
     if (player.drawnTime !== null) return;
@@ -411,7 +444,8 @@ Object.assign(view, {isLesson: true, hidesLater: () => !sight.isShown});
 layOutLesson();
 if (lesson.changes) takeClicks();
 view.drawLesson = drawLesson;
-Object.assign(player, {namedRows: rowsOfStep, openingEnd,
+Object.assign(player, {namedRows: rowsOfStep, quickParts: [{from: 0, until: openingEnd - 1, ms: OPENING_MS},
+                                                           ...host.isCompact ? recoveries() : []],
                        toldTimes: lesson.steps.slice(1).map(({time}) => time).filter((time) => time >= openingEnd)});
 showPanel(hasWrites ? 0 : panels.findIndex(([, panel]) => panel === nodePanel));
 openLesson(linkedInstant);

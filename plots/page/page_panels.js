@@ -47,7 +47,7 @@ function drawLogs(time) {
                                      ...columns.map((column) => element("th", {scope: "col"}, logsName(column).plain))),
                 ...logsNodes.map((node) =>
           element("tr", {class: logsState(node).marks === 0 ? "" : "is-down"},
-            element("th", {scope: "row"}, `${nodes[node].name} ${ringSigns[belief(node, LOOK, time)] ?? ""}`),
+            element("th", {scope: "row"}, `${nodes[node].name} ${ringSigns[lookAt(node, time)] ?? ""}`),
             ...columns.length === 0 ? [element("td", {}, "no write yet")]
                 : columns.map((column) => entryCell(node, column))))),
         element("p", {}, lesson.lacksEntries ? "Only the first writes are shown." : "",

@@ -59,13 +59,17 @@ function hurry(lengths) {
     });
 }
 
-/** The first election and the sessions take half a minute at the usual pace, and a lesson is about what follows.
- * @param {Programme} programme */
-function hurryOpening({times, shownAt, isHurried}) {
-    const last = countUntil(times, player.openingEnd - 1), length = shownAt[last];
-    if (length <= OPENING_MS) return;
-    shownAt.forEach((ms, at) => { shownAt[at] = at <= last ? ms * OPENING_MS / length : ms - length + OPENING_MS; });
-    isHurried.fill(true, 0, last + 1);
+/** @typedef {{from: number, until: number, ms: number}} QuickPart  of a run, which plays in at most so many ms */
+
+/** @param {Programme} programme @param {QuickPart} part */
+function hurryPart({times, shownAt, isHurried}, {from, until, ms: most}) {
+    const first = countUntil(times, from - 1), last = countUntil(times, until);
+    const start = shownAt[first], length = shownAt[last] - start;
+    if (!(length > most)) return;
+    shownAt.forEach((ms, at) => {
+        if (at > first) shownAt[at] = at <= last ? start + (ms - start) * most / length : ms - length + most;
+    });
+    isHurried.fill(true, first, last + 1);
 }
 
 /** @param {boolean} mayHurry @returns {Programme} */
@@ -105,7 +109,7 @@ function makeProgramme(mayHurry) {
         add(stops[at], rests.get(stops[at]) || 0, false);
         lengths = [];
     }
-    if (mayHurry) hurryOpening(made);
+    for (const part of mayHurry ? player.quickParts : []) hurryPart(made, part);
     return made;
 }
 
@@ -122,7 +126,7 @@ const player = {
     /** @type {() => void} */ onEnd: () => {}, /* of playing, when nobody has stopped it */
     /** @type {() => Row[]} */ namedRows: () => [], /* the ring shows these messages even if they have arrived */
     /** @type {number[]} */ toldTimes: [], /* playing rests there, so that a sentence can be read */
-    openingEnd: 0, /* until then, the nodes only start */
+    /** @type {QuickPart[]} */ quickParts: [], /* such as the first election, which takes half a minute at the usual pace */
     request: 0,
 };
 

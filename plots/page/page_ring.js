@@ -8,7 +8,8 @@ const IN_RING = 0, OUTSIDE = 1;
 const RING_MEMBERS_MAX = 24, RING_LABELS_MAX = 10, RING_LINKS_MAX = 12;
 const CARD_HEIGHT = 62, DISC = 32, LETTER = 6.7;
 /** @type {Record<string, string>} */
-const ringSigns = {leads: "★", holds: "⚑", uncertain: "?", prepared: "◐", committed: "✓", aborted: "✗", paused: "❚❚", down: "†"};
+const ringSigns = {leads: "★", holds: "⚑", uncertain: "?", prepared: "◐", committed: "✓", aborted: "✗", paused: "❚❚", down: "†",
+                   precommitted: "◐", preaborted: "◑"};
 
 /** @type {WeakMap<Element, number | Row>} the node or the message that an element shows */
 const ringSubjects = new WeakMap();
@@ -245,7 +246,8 @@ function describeCuts(time) {
 
 /* ---- messages ------------------------------------------------------------------------------------------------------ */
 
-/** The latest message on each way that is in flight.  A lost one stays where it ended for a moment, or as long as the cut.
+/** The latest message on each way that is in flight, unless a catch-up stands for those behind it.
+ * A lost one stays where it ended for a moment, or as long as the cut.
  * @param {number} time @returns {Flight[]} */
 function flightsAt(time) {
     /** @type {Map<string, Flight>} */
@@ -254,6 +256,8 @@ function flightsAt(time) {
     for (const flight of flights) {
         if (flight.sent > time) break;
         const {from, to} = flight.row;
+        const first = found.get(`${from} ${to}`);
+        if (first?.row.isCatchUp && (first.sent === flight.sent || named.has(first.row))) continue;
         if (named.has(flight.row)) found.set(`${from} ${to}`, flight);
         if (flight.arrives < time || (flight.isRoutine && player.isPlaying && !flight.isHeld)) continue;
         const isOver = flight.arrives === Infinity && time > flight.sent + 2 * usualFlight

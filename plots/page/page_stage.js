@@ -1,14 +1,16 @@
-/* Only in a lesson: the picture of the cluster.  It is drawn in real pixels, so no text is ever scaled.  Where a node
+/* Only in a lesson: the picture of the cluster.  It is drawn in the pixels of the screen around it.  Where a node
  * stands depends on the room and on who takes part, and never on the step. */
 
 /** @typedef {Point & {width: number, height: number, round: number}} Box  its point is its middle */
-/** @typedef {{width: number, height: number, centre: Point, radius: number, ring: Box[], corners: Box[],
- *     ways: Map<string, Point[]>}} StagePlan */
+/** @typedef {{width: number, height: number, centre: Point, radius: number, stretch: number, ring: Box[],
+ *     corners: Box[], ways: Map<string, Point[]>}} StagePlan  the ring is `stretch` times as wide as high */
 /** @typedef {{flight: Flight, way: Point[], at: Point, words: string, isLost: boolean}} Arrow  `at` its envelope */
 
 const LINE_HEIGHT = 19, CLIENT_HEIGHT = 48, CLIENT_GAP = 20, STAGE_MARGIN = 8, SMALL_NODE = 20;
 const WAY_POINTS = 96, WAY_ASIDE = 8, WAY_LEAST = 44, WAY_CLEARANCE = 13, ENVELOPE = 28, CUT_LINKS_MAX = 10;
-const LABEL_HEIGHT = 22, LABEL_REACH = 150, LABEL_GRID = 6, LABEL_NEAR = 24, STILL_EXPIRED_US = 100000;
+const LABEL_HEIGHT = 22, LABEL_REACH = 150, LABEL_GRID = 6, LABEL_NEAR = 24, LABEL_LETTERS = 32, STRETCH_MAX = 1.6;
+
+const CROSS = "M-7,-7 l14,14 m0,-14 l-14,14";
 
 const stageMembers = ringNodesAt(IN_RING, RING_MEMBERS_MAX);
 const stageClients = [...nodes.keys()].filter((node) => data.places[node] === OUTSIDE);
@@ -28,62 +30,6 @@ function fitting(texts, width, isBold = false) {
     return text;
 }
 
-/* ---- what a node says ---- */
-
-const watchedNames = new Map(lesson.watched);
-
-/** What the node is, in several wordings from the longest to the shortest.
- * @param {number} node @param {number} time @returns {string[]} */
-function roleWordings(node, time) {
-    const look = belief(node, LOOK, time), peer = nodes[Number(belief(node, PEER, time)) - 1]?.name;
-    const holds = lesson.hasElection ? "leads" : "has the lock";
-    if (look === "down") return ["down"];
-    if (look === "paused") return belief(node, HOLDS, time) === "" ? ["paused"] : [`paused, ${holds}`, "paused"];
-    if (look === "holds") return [holds, "holds"];
-    if (nodes[node].kind === "server") {
-        const leader = belief(node, ELECTED, time);
-        if (["leads", "follows"].includes(look)) return [look];
-        if (leader === "") return ["not serving", "waits"];
-        return leader === nodes[node].name ? ["is elected", "elected"] : [`joins ${leader}`, "joins"];
-    }
-    if (data.places[node] === IN_RING) {
-        return [roleWithTerm(node, time, ""), belief(node, ROLE, time),
-                look === "prepared" ? belief(node, ROLE, time).replace("prepared ", "") : look === "usual" ? "" : look];
-    }
-    const watched = spansOf(node, WATCHES, time).map(({text}) => watchedNames.get(text)).filter(Boolean).pop();
-    const session = belief(node, SESSION, time);
-    if (session === "expired") return ["session expired", "expired"];
-    if (stageMembers.every((member) => isBlocked(node, member, time))) return ["cut off"];
-    if (session === "connecting") return ["connects"];
-    if (session === "disconnected") return ["no connection", "no server"];
-    if (watched && watched !== nodes[node].name) return [`watches ${watched}`, `after ${watched}`, "watches"];
-    return peer ? [`at ${peer}`] : [belief(node, ROLE, time)];
-}
-
-/** Of a node's timeouts, the longest is shown.  One that has expired stays until its node has acted on it.
- * @param {number} node @param {number} time */
-function timerAt(node, time) {
-    const running = lesson.timers.filter(([owner, from, , until, hasExpired]) => owner === node && from <= time
-        && time <= until + (hasExpired ? Math.min(STILL_EXPIRED_US, (until - from) / 10) : -1));
-    const rank = (/** @type {Lesson["timers"][0]} */ [, from, due, until, hasExpired]) =>
-        hasExpired && time >= until ? Infinity : due - from;
-    const [timer] = running.sort((a, b) => rank(b) - rank(a));
-    if (!timer || (belief(node, LOOK, time) === "down" && timer[5] !== "session")) return null;
-    const [, from, due, , , name] = timer, part = Math.min((time - from) / (due - from), 1);
-    const length = roughly(Number((due - from).toPrecision(2)));
-    const words = name === "session" ? `session${part < 1 ? " timeout" : " is over"}`
-        : part < 1 ? `${name} ${length}` : `${length} is over`;
-    return {part, words};
-}
-
-/** All that the picture knows of a node.  Tokens are zxids, so it gives their numbers in the story.
- * @param {number} node @param {number} time */
-function nodeFacts(node, time) {
-    const token = lesson.tokens.indexOf(belief(node, TOKEN, time)) + 1, timer = timerAt(node, time);
-    const role = ringRole(node, time, token > 0 ? String(token) : "") || roleWordings(node, time)[0] || "runs";
-    return [role, ...ringOwn(node, time), ...timer ? [timer.words] : []].join("; ");
-}
-
 /* ---- where the nodes stand ---- */
 
 /** From a point to the rim of a box; less than 0 inside.
@@ -96,34 +42,41 @@ const distanceTo = ({x, y}, box) =>
 const areApart = (a, b, gap) =>
     2 * (Math.abs(a.x - b.x) - gap) >= a.width + b.width || 2 * (Math.abs(a.y - b.y) - gap) >= a.height + b.height;
 
-/** A long name widens its node, and so does any role that it will have.
- * @param {number} node */
-function neededWidth(node) {
-    const roles = beliefs[node * FIELDS + LOOK].times.map((time) => roleWordings(node, time).pop() ?? "");
+/** A long name widens its node, and so do any words that it will have.
+ * @param {number} node @param {boolean} isBrief */
+function neededWidth(node, isBrief) {
+    const {times, all} = nodeLabels[node];
+    const roles = [...beliefs[node * FIELDS + LOOK].times, ...times].map((time) => roleWordings(node, time).pop());
+    const said = all.flatMap(({role, detail, isBlocked: isWaiting, stalledUntil}) =>
+        [...isBrief ? [detail[1]] : [role[0], detail[0]], isWaiting && "blocked", stalledUntil > 0 && "disk stalled"]);
     const clock = ownClock(node, end) === "" ? [] : ["clock 00.000"];
-    return Math.max(textWidth(nodes[node].name, true), ...[...new Set(roles), ...clock].map((one) => textWidth(one)));
+    return Math.max(textWidth(nodes[node].name, true),
+                    ...[...new Set([...roles, ...said, ...clock])].map((one) => textWidth(one || "")));
 }
 
-/** The largest ring of such nodes that fits between the corners, or null.
- * @param {StagePlan} plan @param {number} half  of a node's height @returns {?StagePlan} */
-function fitRing(plan, half) {
+/** The largest ring of such nodes that fits between the corners, or null.  A wide stage stretches it.
+ * @param {StagePlan} plan @param {number} half  of a node's height @param {boolean} isBrief @returns {?StagePlan} */
+function fitRing(plan, half, isBrief) {
     const count = stageMembers.length, first = count === 2 ? Math.PI : -Math.PI / 2;
     const angles = stageMembers.map((_, at) => first + 2 * Math.PI * at / count);
     const ups = angles.map(Math.sin), top = Math.min(...ups), bottom = Math.max(...ups);
     const sizes = stageMembers.map((node) => ({
-        width: half === SMALL_NODE ? 2 * half : Math.min(Math.max(2 * half, neededWidth(node) + half / 2), 180),
-        height: 2 * half, round: half === 40 ? 26 : half}));
+        width: half === SMALL_NODE ? 2 * half : Math.min(Math.max(2 * half, neededWidth(node, isBrief) + 20), 180),
+        height: 2 * half, round: Math.min(half, 26)}));
     const hasRoom = (/** @type {Box} */ box) =>
         Math.abs(2 * box.x - plan.width) + box.width + 2 * STAGE_MARGIN <= plan.width
         && Math.abs(2 * box.y - plan.height) + box.height + 2 * STAGE_MARGIN <= plan.height
         && plan.corners.every((corner) => areApart(box, corner, CLIENT_GAP));
     for (let radius = count === 1 ? 0 : Math.min(plan.width, plan.height) / 2; radius >= 0; radius -= 4) {
         const centre = {x: plan.width / 2, y: plan.height / 2 - radius * (top + bottom) / 2};
-        const ring = angles.map((angle, at) =>
-            ({x: centre.x + radius * Math.cos(angle), y: centre.y + radius * Math.sin(angle), ...sizes[at]}));
-        if ((count < 3 || centre.y + radius < plan.height) && ring.every(hasRoom)) {
-            const fits = ring.every((box, at) => ring.slice(0, at).every((other) => areApart(box, other, half / 4)));
-            return fits || half === SMALL_NODE ? {...plan, centre, radius, ring} : null;
+        for (let stretch = STRETCH_MAX; stretch > 0.99 && (count < 3 || centre.y + radius < plan.height);
+             stretch -= 0.05) {
+            const ring = angles.map((angle, at) => ({x: centre.x + stretch * radius * Math.cos(angle),
+                                                     y: centre.y + radius * Math.sin(angle), ...sizes[at]}));
+            if (2 * stretch * radius > plan.width || !ring.every(hasRoom)) continue;
+            const gap = isBrief ? half / 4 : ENVELOPE;
+            const fits = ring.every((box, at) => ring.slice(0, at).every((other) => areApart(box, other, gap)));
+            return fits || half === SMALL_NODE ? {...plan, centre, radius, stretch, ring} : null;
         }
     }
     return null;
@@ -137,8 +90,10 @@ function planStage(width, height) {
     const corners = [[-1, -1], [1, -1], [-1, 1], [1, 1]].slice(0, stageClients.length).map(([right, down]) => ({
         x: width / 2 + right * ((width - size.width) / 2 - STAGE_MARGIN),
         y: height / 2 + down * ((height - size.height) / 2 - STAGE_MARGIN), ...size}));
-    const empty = {width, height, centre: {x: width / 2, y: height / 2}, radius: 0, ring: [], corners, ways: new Map()};
-    return [...width >= 480 ? [52] : [], 40, SMALL_NODE].map((half) => fitRing(empty, half)).find(Boolean) ?? empty;
+    const empty = {width, height, centre: {x: width / 2, y: height / 2}, radius: 0, stretch: 1, ring: [], corners,
+                   ways: new Map()};
+    const wide = width >= 480 ? fitRing(empty, 46, false) ?? fitRing(empty, 40, false) : null;
+    return wide ?? fitRing(empty, 40, true) ?? fitRing(empty, SMALL_NODE, true) ?? empty;
 }
 
 let cornerClients = stageClients.slice(0, 4);
@@ -211,17 +166,21 @@ function placeOn(way, part) {
 
 /** @param {number} node @param {Box} box @param {number} time @returns {[string, string][]} texts and their classes */
 function nodeLines(node, box, time) {
-    const {name} = nodes[node], sign = ringSigns[belief(node, LOOK, time)] ?? "", room = box.width - 10;
-    const wordings = roleWordings(node, time), [own] = ringOwn(node, time), fitted = fitting([name], room, true);
+    const {name} = nodes[node], sign = ringSigns[lookAt(node, time)] ?? "", room = box.width - 10;
+    const wordings = roleWordings(node, time), fitted = fitting([name], room, true);
     if (box.height === 2 * SMALL_NODE) return [[ringInitials(stageMembers, node), "ring-name"]];
     if (data.places[node] === OUTSIDE) {
         return [[fitting([`${sign} ${name}`.trim(), name], room, true), "ring-name"],
                 [fitting(wordings, room), "role"]];
     }
-    if (!own) return [[sign, "role"], [fitted, "ring-name"], [fitting(wordings, room - 6), "role"]];
+    const obstacle = obstacleOf(node, time), details = detailWordings(node, time);
+    /** @type {[string, string][]} */
+    const more = [];
+    if (obstacle !== "") more.push([fitting([obstacle, obstacle.split(",")[0]], room), "obstacle"]);
+    if (details.length > 0) more.push([fitting(details, room), ""]);
     return [[fitted, "ring-name"],
-            [fitting([...wordings.map((role) => `${sign} ${role}`.trim()), ...wordings], room), "role"],
-            [fitting([own], room - 8), ""]];
+            [fitting(wordings.flatMap((role) => [`${sign} ${role}`.trim(), role]), room), "role"],
+            ...more.slice(0, Math.floor(box.height / (LINE_HEIGHT + 3)) - 2)];
 }
 
 /** A timeout thickens the rim clockwise.
@@ -233,7 +192,7 @@ function drawStageNode(node, box, time) {
         height: box.height + 2 * grown, rx: box.round + grown, pathLength: 100});
     const timer = timerAt(node, time), lines = nodeLines(node, box, time);
     const kind = data.places[node] === OUTSIDE ? "is-client" : "is-member";
-    const drawn = shape("g", {class: `ring-node ${kind} is-${belief(node, LOOK, time) || "usual"}`,
+    const drawn = shape("g", {class: `ring-node ${kind} is-${lookAt(node, time) || "usual"}`,
                               transform: `translate(${box.x} ${box.y})`},
         shape("title", {}, `${nodes[node].name}: ${nodeFacts(node, time)}`), rim("halo", 5), rim("body", 0),
         ...lines.map(([text, look], at) =>
@@ -249,11 +208,11 @@ function drawStageNode(node, box, time) {
 
 /** A wall runs from the centre between two neighbours that are on different sides of a partition.
  * @param {StagePlan} plan @param {number[]} sides @returns {Point[][]} */
-function stageWalls({ring, centre, radius, height}, sides) {
+function stageWalls({ring, centre, radius, stretch, height}, sides) {
     return ring.filter((_, at) => sides[at] !== sides[(at + 1) % sides.length]).map(({x, y}) => {
-        const angle = Math.atan2(y - centre.y, x - centre.x) + Math.PI / ring.length;
+        const angle = Math.atan2(y - centre.y, (x - centre.x) / stretch) + Math.PI / ring.length;
         const reach = Math.min(radius, ring.length === 2 ? height / 2 - STAGE_MARGIN : Infinity);
-        const outer = {x: centre.x + reach * Math.cos(angle), y: centre.y + reach * Math.sin(angle)};
+        const outer = {x: centre.x + stretch * reach * Math.cos(angle), y: centre.y + reach * Math.sin(angle)};
         return Array.from({length: WAY_POINTS / 2 + 1}, (_, at) => pointBetween(centre, outer, 2 * at / WAY_POINTS))
             .filter((point) => point.y < height - STAGE_MARGIN);
     });
@@ -262,20 +221,22 @@ function stageWalls({ring, centre, radius, height}, sides) {
 /** The connections of clients, and the cuts that no wall shows.
  * @param {StagePlan} plan @param {number[]} sides @param {number} time */
 function stageLinks(plan, sides, time) {
-    const isCut = (/** @type {number[]} */ [a, b]) => isBlocked(a, b, time) || isBlocked(b, a, time);
+    const isStopped = (/** @type {number} */ a, /** @type {number} */ b) => isBlocked(a, b, faultTime(time));
+    const isCut = (/** @type {number[]} */ [a, b]) => isStopped(a, b) || isStopped(b, a);
     const inner = stageMembers.flatMap((a, at) =>
         stageMembers.filter((_, other) => other > at && sides[other] === sides[at]).map((b) => [a, b])).filter(isCut);
-    const outer = cornerClients.map((node) => [node, Number(belief(node, PEER, time)) - 1]);
+    const outer = cornerClients.map((node) => [node, serverOf(node, time)]).filter(([, server]) => server >= 0);
     return [...inner.length <= CUT_LINKS_MAX ? inner : [], ...outer].map((pair) => {
-        const [a, b] = isCut(pair) && !isBlocked(pair[0], pair[1], time) ? [pair[1], pair[0]] : pair;
-        return {way: wayBetween(plan, a, b, 0), isCut: isCut(pair), isOneWay: isCut(pair) && !isBlocked(b, a, time)};
+        const [a, b] = isCut(pair) && !isStopped(pair[0], pair[1]) ? [pair[1], pair[0]] : pair;
+        return {way: wayBetween(plan, a, b, 0), isCut: isCut(pair), isOneWay: isCut(pair) && !isStopped(b, a),
+                isLost: labelAt(pair[0], time).hasLostConnection};
     }).filter(({way}) => way.length > 1);
 }
 
 /** @param {ReturnType<typeof stageLinks>[0]} link */
-const drawLink = ({way, isCut, isOneWay}) => !isCut ? pathOf(way, "ring-connection")
+const drawLink = ({way, isCut, isOneWay, isLost}) => !isCut && !isLost ? pathOf(way, "ring-connection")
     : shape("g", {class: "ring-cut"}, pathOf(way, "ring-severed"), shape("path", {
-        d: cutSign(isOneWay), transform: placeOn(way, 0.5)}));
+        d: isCut ? cutSign(isOneWay) : CROSS, transform: placeOn(way, 0.5)}));
 
 /* ---- messages ---- */
 
@@ -290,6 +251,15 @@ function placeEnvelope(way, wanted, last, taken) {
         Math.abs(x - other.x) >= ENVELOPE * 0.7 || Math.abs(y - other.y) >= ENVELOPE * 0.55)) ?? along[0];
 }
 
+/** Why a message stands still.  One that waits for a connection or a retransmission gets no word.
+ * @param {Row} row @param {number} time */
+function holdUpOf(row, time) {
+    if (isBlocked(row.from, row.to, faultTime(time))) return " (cut off)";
+    const isDelayed = rows.some((one) => one.kind === FAULT && one.label.startsWith("delay")
+        && one.time >= row.time && one.time <= faultTime(time));
+    return isDelayed ? " (delayed)" : "";
+}
+
 /** A message stops at a cut, or else just before a receiver that does not run.
  * @param {StagePlan} plan @param {Point[][]} walls @param {number} time @returns {Arrow[]} */
 function stageArrows(plan, walls, time) {
@@ -298,16 +268,16 @@ function stageArrows(plan, walls, time) {
     return flightsAt(time).flatMap((flight) => {
         const {row} = flight, whole = wayBetween(plan, row.from, row.to, WAY_ASIDE);
         if (whole.length < 2) return [];
-        const waits = !isBlocked(row.from, row.to, time) && ["paused", "down"].includes(belief(row.to, LOOK, time));
+        const waits = !isBlocked(row.from, row.to, time) && ["paused", "down"].includes(lookAt(row.to, time));
         const ends = walls.map((wall) => wall[wall.length - 1]);
         const stop = waits ? 0.9 : partBeforeWall([whole[0], whole[whole.length - 1]], plan.centre, ends) - 0.05;
         const flown = partFlown(flight, stop, time), isStopped = flight.isHeld && flown === stop;
-        const isLost = isStopped && flight.arrives === Infinity;
+        const isLost = isStopped && flight.arrives === Infinity && faultTime(time) >= flight.sent;
         const way = isLost ? whole.slice(0, Math.max(Math.ceil(stop * whole.length), 2)) : whole;
         const last = Math.max(1 - ENVELOPE / lengthOf(way), 0.5), wanted = isLost ? 1 : Math.min(flown, last);
         const at = placeEnvelope(way, wanted, last, player.isPlaying ? [] : taken);
         taken.push(at);
-        const words = ringCut(row.label, 18) + (isLost ? " (lost)" : isStopped ? " (delayed)" : "");
+        const words = ringCut(row.label, LABEL_LETTERS) + (isLost ? " (lost)" : isStopped ? holdUpOf(row, time) : "");
         return [{flight, way, at, words, isLost}];
     });
 }
@@ -363,7 +333,7 @@ function drawStageArrow(arrow) {
         ...isLost ? [] : [shape("path", {class: "tip", d: "M0,0 l-11,-5.5 v11 z", transform: placeOn(way, 1)})],
         shape("g", {class: "packet", transform: `translate(${x} ${y})`},
               shape("rect", {x: -12, y: -9, width: 24, height: 18, rx: 3}),
-              shape("path", {d: isLost ? "M-7,-7 l14,14 m0,-14 l-14,14" : "M-8,-4 l8,6 l8,-6"})));
+              shape("path", {d: isLost ? CROSS : "M-8,-4 l8,6 l8,-6"})));
     ringSubjects.set(drawn, flight.row);
     return drawn;
 }
@@ -391,15 +361,15 @@ function captionOf(unlabelled, time) {
 
 /** @param {number} time @param {number} step */
 function drawStage(time, step) {
-    const {width, height} = ringStage.getBoundingClientRect();
+    const {clientWidth: width, clientHeight: height} = ringStage;
     if (stagePlan?.width !== width || stagePlan.height !== height) stagePlan = planStage(width, height);
     if (stageClients.length > cornerClients.length) seatClients(step);
-    const plan = stagePlan, sides = ringSides(stageMembers, time), walls = stageWalls(plan, sides);
+    const plan = stagePlan, sides = ringSides(stageMembers, faultTime(time)), walls = stageWalls(plan, sides);
     const links = stageLinks(plan, sides, time), arrows = stageArrows(plan, walls, time);
     const places = placeLabels(plan, arrows, [...walls, ...links.map(({way}) => way)]);
     ringDrawing.replaceChildren(
-        shape("circle", {class: "disc", cx: plan.centre.x, cy: plan.centre.y,
-                         r: plan.ring.length > 2 ? plan.radius : 0}),
+        shape("ellipse", {class: "disc", cx: plan.centre.x, cy: plan.centre.y, rx: plan.stretch * plan.radius,
+                          ry: plan.ring.length > 2 ? plan.radius : 0}),
         ...walls.map((wall) => pathOf(wall, "ring-wall")), ...links.map(drawLink),
         ...[...stageMembers, ...cornerClients].flatMap((node) => {
             const box = boxOf(plan, node);
@@ -409,6 +379,7 @@ function drawStage(time, step) {
         ...[...places].map(([words, box]) => drawLabel(words, box, arrows.filter((one) => one.words === words)[0])));
     const unlabelled = arrows.filter(({words}) => !places.has(words));
     const hidesCuts = unlabelled.length === 0 && walls.length === 0 && !links.some(({isCut}) => isCut);
-    stageCaption.textContent = stageCaption.title = (hidesCuts && describeCuts(time)) || captionOf(unlabelled, time);
-    ringDrawing.setAttribute("aria-label", `The cluster. ${describeCuts(time)}`);
+    const cutWords = describeCuts(faultTime(time));
+    stageCaption.textContent = stageCaption.title = (hidesCuts && cutWords) || captionOf(unlabelled, time);
+    ringDrawing.setAttribute("aria-label", `The cluster. ${cutWords}`);
 }

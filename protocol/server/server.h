@@ -147,6 +147,12 @@ struct server_status {
     uint64_t znodes;
     uint64_t watches;
     uint64_t tree_digest;
+    struct {
+        server_id_t candidate; /* the number of the server that it votes for; 0 outside an election */
+        epoch_t epoch;         /* of the candidate, as is the zxid */
+        zxid_t zxid;
+        bool has_quorum; /* it knows of a quorum for this vote, and only waits for a better one */
+    } vote;
 };
 
 void server_status(const struct node *node, struct server_status *status);

@@ -201,16 +201,20 @@ static void describe_election_message(struct text_builder *text, bool from_serve
     }
 }
 
-static struct message_numbers vote_numbers(bool from_server, struct bytes octets)
+bool election_message_read(struct bytes octets, struct notification *vote)
 {
-    (void)from_server;
     struct election_preface preface;
-    struct notification vote;
     size_t consumed;
     bool is_preface = election_preface_find(octets.data, bytes_size(octets), &preface, &consumed) == DECODE_COMPLETE &&
                       preface.protocol != 0;
-    bool is_vote = !is_preface && notification_read(without_length(octets), &vote);
-    return (struct message_numbers){.zxid = is_vote ? vote.zxid : 0};
+    return !is_preface && notification_read(without_length(octets), vote);
+}
+
+static struct message_numbers vote_numbers(bool from_server, struct bytes octets)
+{
+    (void)from_server;
+    struct notification vote;
+    return (struct message_numbers){.zxid = election_message_read(octets, &vote) ? vote.zxid : 0};
 }
 
 /* Its only word is one of an atomic commit, too. */

@@ -35,7 +35,7 @@ struct run {
     char *command;
     struct scenario *scenario;
     struct diagnosis *diagnosis; /* of a failure */
-    struct timers *timers;
+    struct node_states *states;
 };
 
 /* ---- the runs ---- */
@@ -101,14 +101,14 @@ static bool run_exhibit(struct gallery *gallery, const struct exhibit *exhibit, 
     if (scenario == NULL) {
         return false;
     }
-    *run = (struct run){record_new(), repeat_text(&repeat), scenario, NULL, timers_new()};
+    *run = (struct run){record_new(), repeat_text(&repeat), scenario, NULL, node_states_new()};
     struct simulation_options options = run_simulation_options(&repeat.options, repeat.seed, RECORD_MESSAGES);
     options.command = run->command;
-    options.gate = timers_gate;
-    options.gate_self = run->timers;
+    options.gate = node_states_gate;
+    options.gate_self = run->states;
     struct check_outcome outcome = {0};
     repeat_now_running(scenario->name, repeat.seed, &repeat.options);
-    /* A repetition would pass the gate of the timers again. */
+    /* A repetition would pass the gate again. */
     bool ok = judged_run(scenario, &options, (struct judging){REPEATS_NEVER, .outcome = &outcome}, run->record, error);
     if (ok) {
         ok = is_as_listed(exhibit, wanted, run->record, &outcome, error);
@@ -160,7 +160,7 @@ static void make_page(struct exhibit *exhibit, const struct run *run, const stru
                                             .navigation = navigation,
                                             .diagnosis = run->diagnosis},
                      exhibit->title, run->command);
-    g_autofree char *lesson = page_lesson_json(&(struct page_lesson){record, run->scenario, run->timers, exhibit->title,
+    g_autofree char *lesson = page_lesson_json(&(struct page_lesson){record, run->scenario, run->states, exhibit->title,
                                                                      exhibit->guarantee, .price = exhibit->price});
     page_frame_add_lesson(out, lesson, false);
     exhibit->page = printable_text(out->str, out->len);
@@ -209,7 +209,7 @@ static bool make_exhibit(struct gallery *gallery, guint index, int64_t *wrong_ns
     diagnosis_free(run.diagnosis);
     g_clear_pointer(&run.scenario, scenario_free);
     g_clear_pointer(&run.record, record_free);
-    g_clear_pointer(&run.timers, timers_free);
+    g_clear_pointer(&run.states, node_states_free);
     g_free(run.command);
     return ok;
 }

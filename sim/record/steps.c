@@ -44,6 +44,20 @@ const struct step_row *step_origin(const struct record *record, const struct ste
     return step;
 }
 
+guint messages_until(const struct record *record, uint64_t seq)
+{
+    guint low = 0, high = record->messages->len;
+    while (low < high) {
+        const guint middle = low + (high - low) / 2;
+        if (record_message_at(record, middle)->seq <= seq) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
 const struct message_row *message_that_prompted(const struct record *record, uint64_t seq)
 {
     return step_message(record, step_origin(record, step_that_made(record, seq)));

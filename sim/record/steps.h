@@ -37,6 +37,9 @@ const struct step_row *step_origin(const struct record *record, const struct ste
 /* The message that is its input. */
 const struct message_row *step_message(const struct record *record, const struct step_row *step);
 
+/* How many messages were sent up to this seq.  Those of a step follow the number for its `after_seq`. */
+guint messages_until(const struct record *record, uint64_t seq);
+
 /* The message from another node that prompted the row with this seq. */
 const struct message_row *message_that_prompted(const struct record *record, uint64_t seq);
 

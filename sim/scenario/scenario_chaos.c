@@ -11,27 +11,17 @@ bool scenario_chaos_draws_load(const struct scenario *scenario)
     return workload_is_compound(only->kind) && (only->given & (1U << PARAMETER_RATE | 1U << PARAMETER_CHURN)) == 0;
 }
 
-/* Whether some line does something that a shorter run might not reach. */
-static bool acts_for_whole_time(const struct scenario *scenario)
+/* Whether some line does or expects something that a shorter run might not reach. */
+static bool needs_whole_time(const struct scenario *scenario)
 {
-    bool needs = scripts_own_count(scenario->scripts) > 0 || scenario->commit.sites > 0 || scenario->quiet_from_ns == 0;
+    bool needs = scripts_own_count(scenario->scripts) > 0 || scenario->commit.sites > 0 ||
+                 scenario->quiet_from_ns == 0 || scenario->expected_count > 0;
     for (guint i = 0; i < scenario->faults->len; i++) {
         needs |= !g_array_index(scenario->faults, struct scenario_fault, i).is_added;
     }
     for (guint i = 0; i < scenario->workloads->len; i++) {
         needs |= g_array_index(scenario->workloads, struct workload_setting, i).kind >= WORKLOAD_FIRST_RECIPE;
     }
-    return needs;
-}
-
-bool scenario_chaos_heeds_expectations(const struct scenario *scenario)
-{
-    return scenario->chaos_runs != 0 && !acts_for_whole_time(scenario);
-}
-
-static bool needs_whole_time(const struct scenario *scenario)
-{
-    bool needs = acts_for_whole_time(scenario) || scenario->expected_count > 0;
     for (guint i = 0; i < scenario->expectations->len; i++) {
         enum expectation_kind kind = g_array_index(scenario->expectations, struct expectation, i).kind;
         needs |= kind == EXPECT_OBSERVED || kind == EXPECT_VIOLATED;

@@ -7,9 +7,6 @@
 /* Whether its only workload leaves rate and churn to chaos, which may then add another one. */
 bool scenario_chaos_draws_load(const struct scenario *scenario);
 
-/* Whether a line `expect` can change a run: chaos shortens some runs, unless something is expected of them. */
-bool scenario_chaos_heeds_expectations(const struct scenario *scenario);
-
 /* Draws the seed's kind of run, and moves the end of the faults and all later times forward if that is short. */
 void scenario_chaos_draw_run(struct scenario *scenario, uint64_t seed);
 

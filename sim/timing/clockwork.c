@@ -195,6 +195,9 @@ void clockwork_refresh(struct clockwork *clockwork)
     if (clockwork->world->fresh_count > 0) {
         take_up_all(clockwork);
     }
+    if (clockwork->world->at_rest != NULL) {
+        clockwork->world->at_rest(clockwork->world->gate_self, clockwork->world);
+    }
 }
 
 /* ---- what is due ---- */

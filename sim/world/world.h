@@ -276,6 +276,9 @@ typedef void(world_step_watcher)(void *self, const struct world *world, uint32_t
 /* Called before each event with what is about to happen, and with NULL before the world goes.  A look at it changes nothing. */
 typedef void(world_gate)(void *self, struct world *world, const struct world_event *event);
 
+/* Called by a scheduler with time after each event and each fault, with the gate's `self`.  It may only look. */
+typedef void(world_rest_watcher)(void *self, const struct world *world);
+
 /* Takes out of a copy of what passes between a client, on the connection that it calls `conn`, and a server what the record must not keep. */
 typedef void(world_censor)(void *self, uint32_t client, conn_id conn, bool from_client, uint8_t *octets, size_t length);
 
@@ -338,7 +341,8 @@ struct world {
     world_inspector *inspector;        /* NULL: nobody looks */
     world_gate *gate;                  /* NULL: none */
     void *gate_self;
-    world_censor *censor; /* NULL: all is kept */
+    world_rest_watcher *at_rest; /* NULL: nobody watches */
+    world_censor *censor;        /* NULL: all is kept */
     void *censor_self;
     struct disk_file *image_files; /* scratch */
     uint32_t image_capacity;

@@ -128,6 +128,7 @@ struct editor {
     struct scenario_editor *lines;
     int64_t last_ns; /* the end of the latest edit */
     GError **error;
+    const GArray *expectations;    /* of the scenario */
     guint chaos_line, finale_line; /* `quorum ... unless finale` cannot stand without `chaos`; 0: there is none */
 };
 
@@ -294,6 +295,23 @@ static void remove_text(const struct editor *editor, const char *text)
     }
 }
 
+/* A violation or an event that the scenario expects is one that its faults bring about. */
+static void remove_all(struct editor *editor)
+{
+    const GArray *left = editor->edited->removable;
+    const bool has_own =
+        left->len > 0 && g_array_index(left, struct removable_line, 0).number <= editor->edited->own_lines;
+    while (left->len > 0) {
+        remove_line(editor, 0);
+    }
+    for (guint i = 0; has_own && i < editor->expectations->len; i++) {
+        const struct expectation *expectation = &g_array_index(editor->expectations, struct expectation, i);
+        if (expectation->kind == EXPECT_VIOLATED || expectation->kind == EXPECT_OBSERVED) {
+            editor_comment_out(editor->lines, expectation->line);
+        }
+    }
+}
+
 static bool set_servers(const struct editor *editor, struct bytes json)
 {
     int64_t count;
@@ -317,9 +335,7 @@ static bool apply_edit(struct editor *editor, struct bytes json)
         return true;
     }
     if (strcmp(name, "remove-all") == 0) {
-        for (const GArray *left = editor->edited->removable; left->len > 0;) {
-            remove_line(editor, 0);
-        }
+        remove_all(editor);
         return true;
     }
     if (strcmp(name, "servers") == 0) {
@@ -407,6 +423,17 @@ static void clear_edit(gpointer at)
     g_strfreev(((struct edit *)at)->nodes);
 }
 
+/* The edits up to the last "start-again" do nothing.  They stay in the request, so that it can be undone. */
+static size_t count_set_aside(struct bytes list)
+{
+    size_t count = 0;
+    for (struct json_item item = {0}; json_is_array(list) && json_next(list, &item);) {
+        g_autofree char *name = json_text_or_empty(item.value, "kind");
+        count = g_str_equal(name, "start-again") ? (size_t)item.index + 1 : count;
+    }
+    return count;
+}
+
 struct edited *edits_apply(const struct scenario *scenario, const struct run_options *options, const char *request,
                            GError **error)
 {
@@ -422,14 +449,15 @@ struct edited *edits_apply(const struct scenario *scenario, const struct run_opt
         .time_ns = read_between(json_member(json, "time"), 0, TIME_US_MAX, &time_us) ? time_us * NS_PER_US : -1};
     g_array_set_clear_func(edited->edits, clear_edit);
     g_array_set_clear_func(edited->removable, clear_removable);
-    struct editor editor = {edited, .error = error};
+    struct editor editor = {edited, .error = error, .expectations = scenario->expectations};
     take_lines(&editor, scenario);
     bool ok = json_is_array(list) || refuse(&editor, "expected JSON of at most 64 KiB with a list of edits");
     g_autoptr(GString) before = g_string_new("{\"edits\":[");
     gsize earlier_length = 0;
+    const size_t set_aside = count_set_aside(list);
     for (struct json_item item = {0}; ok && json_next(list, &item);) {
         guint count = edited->edits->len;
-        ok = item.index < EDITS_MAX ? apply_edit(&editor, item.value)
+        ok = item.index < EDITS_MAX ? (size_t)item.index < set_aside || apply_edit(&editor, item.value)
                                     : refuse(&editor, "more than 200 changes; save the scenario, and open that");
         earlier_length = edited->edits->len > count ? before->len : 0;
         g_string_append_printf(before, "%s%.*s", item.index == 0 ? "" : ",", (int)item.value.length, item.value.data);

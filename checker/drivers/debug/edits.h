@@ -3,7 +3,7 @@
  *   {"time": 1003000, "edits": [{"kind": "crash", "time": 1003000, "nodes": ["server 1"], "lasts": 5000000},
  *                               {"kind": "write", "time": 2000000, "nodes": ["client 2"], "path": "/x", "value": "11"},
  *                               {"kind": "remove", "text": "at 5s crash leader"}, {"kind": "remove-all"},
- *                               {"kind": "servers", "number": 5}]}
+ *                               {"kind": "start-again"}, {"kind": "servers", "number": 5}]}
  *
  * Times are microseconds.  An edit appends lines that begin with `then`, so the run before it stays the same.  A
  * removed line becomes a comment, so all lines keep their numbers.  Edits name no line by its number and no node by its

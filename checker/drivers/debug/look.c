@@ -32,11 +32,21 @@ static void add_connections(const struct world *world, uint32_t node, GString *t
             if (of->ends[end].node == node && of->ends[end].state == END_UP) {
                 const struct link *out = &of->links[end];
                 const struct link *in = &of->links[1 - end];
-                g_string_append_printf(text, "    connected to %s (%s): %u under way to it, %u from it\n",
+                g_string_append_printf(text, "    connected to %s (%s): %u under way to it, %u from it%s\n",
                                        world->nodes[of->ends[1 - end].node].name, channel_name((int32_t)of->channel),
-                                       out->count, in->count);
+                                       out->count, in->count,
+                                       connection_is_lost(of, end) ? "; the other end is gone" : "");
             }
         }
+    }
+}
+
+static void add_waits(const struct world *world, uint32_t index, GString *text)
+{
+    const struct world_node *node = &world->nodes[index];
+    g_string_append(text, node->life == LIFE_DOWN && node->starting ? "    its process is starting\n" : "");
+    if (node->disk_stalled_until > world->now) {
+        g_string_append_printf(text, "    its disk is stalled until %.6f s\n", (double)node->disk_stalled_until / 1e9);
     }
 }
 
@@ -182,6 +192,7 @@ void look_answer(struct world *world, const char *question, GString *text)
         break;
     case LOOK_NODE:
         world_view_node(world, node, text);
+        add_waits(world, node, text);
         add_connections(world, node, text);
         break;
     case LOOK_VALUE:

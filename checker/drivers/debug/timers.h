@@ -18,11 +18,8 @@ struct timer_run {
     bool has_expired;
 };
 
-typedef struct timers owned_timers;
-
 struct timers *timers_new(void);
 void timers_free(struct timers *timers);
-G_DEFINE_AUTOPTR_CLEANUP_FUNC(owned_timers, timers_free)
 
 /* `self` is the result of timers_new(). */
 world_gate timers_gate;

@@ -11,13 +11,13 @@
 struct edited_run {
     struct scenario *scenario;
     struct record *record;
-    struct timers *timers;
+    struct node_states *states;
     struct page_lesson page;
 };
 
 static void edited_run_clear(struct edited_run *run)
 {
-    g_clear_pointer(&run->timers, timers_free);
+    g_clear_pointer(&run->states, node_states_free);
     g_clear_pointer(&run->record, record_free);
     g_clear_pointer(&run->scenario, scenario_free);
 }
@@ -28,18 +28,19 @@ G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(owned_run, edited_run_clear)
 static bool make_run(const struct what_if *order, const struct edited *edited, struct edited_run *run, GError **error)
 {
     const struct debugged_run *debugged = order->debugged;
-    *run = (struct edited_run){debugged_run_parse(debugged, edited->text, error), record_new(), .timers = timers_new()};
+    *run = (struct edited_run){debugged_run_parse(debugged, edited->text, error), record_new(),
+                               .states = node_states_new()};
     if (run->scenario == NULL) {
         return false;
     }
     const struct exhibit *exhibit =
         order->exhibit != NULL ? order->exhibit : &(struct exhibit){.title = run->scenario->title};
-    run->page = (struct page_lesson){run->record,        run->scenario,  run->timers, exhibit->title,
+    run->page = (struct page_lesson){run->record,        run->scenario,  run->states, exhibit->title,
                                      exhibit->guarantee, exhibit->price, edited,      .file = SAVED_NAME};
     struct simulation_options options = run_simulation_options(debugged->options, debugged->seed, RECORD_MESSAGES);
     options.progress = order->progress;
-    options.gate = timers_gate;
-    options.gate_self = run->timers;
+    options.gate = node_states_gate;
+    options.gate_self = run->states;
     return judged_run(run->scenario, &options, (struct judging){.repeats = REPEATS_NEVER}, run->record, error);
 }
 

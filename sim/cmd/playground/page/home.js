@@ -36,6 +36,7 @@ function setUpLibrary({library, lessons}, choose) {
         onclick: (/** @type {Event} */ {target}) => {
             for (const one of byId("groups").querySelectorAll("button")) one.ariaCurrent = String(one === target);
             choose(text);
+            byId("editor").scrollIntoView({block: "nearest"}); /* in a narrow window, it is above the library */
         }}, title ?? name);
     const filter = /** @type {HTMLInputElement} */ (byId("filter"));
     const draw = () => byId("groups").replaceChildren(...Object.entries(LIBRARY_GROUPS).flatMap(([heading, groups]) =>
