@@ -120,6 +120,7 @@ static GArray *join_equals(GArray *proposed, guint node_count, const GArray *edi
         next.last.stays |= same->last.stays;
         next.last.weight = MAX(next.last.weight, same->last.weight);
         same->last = next.last;
+        same->from_ns = MIN(same->from_ns, next.from_ns);
         g_array_append_vals(same->nodes, &next.last.node, next.last.node >= 0);
     }
     g_array_sort(joined, compare_times);

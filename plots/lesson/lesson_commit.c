@@ -165,8 +165,8 @@ static void tell_prepared(struct lesson_builder *builder, struct site *site, con
     if (ordered == 0 && acknowledged != 0) {
         propose(builder, step,
                 WHO " get" S
-                    " the message that %s has sent: prepare to %s. " AS("It acknowledges", "They acknowledge") " that.",
-                words_of_servers(builder, acknowledged), goal);
+                    " the message that %s %s sent: prepare to %s. " AS("It acknowledges", "They acknowledge") " that.",
+                words_of_servers(builder, acknowledged), bits_count(acknowledged) > 1 ? "have" : "has", goal);
     } else if (commits && site->question.type == COMMIT_CAN_COMMIT) {
         propose(builder, step, WHO " has a yes from everybody, so it %s to commit.", deed);
     } else {

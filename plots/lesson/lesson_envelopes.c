@@ -7,15 +7,15 @@
 
 #define ENVELOPES_MAX 5000U
 
-/* Returns a packet of type 0 for any other message. */
+/* Returns a packet of type 0 for any other message, such as a part of a snapshot that begins like one. */
 static struct quorum_packet packet_of(const struct record *record, const struct message_row *row)
 {
     const struct bytes octets = record_octets(record, row->octets);
     struct quorum_packet packet;
-    size_t consumed;
+    size_t consumed = 0;
     const bool is_packet = row->channel == CHANNEL_QUORUM && packet_find(octets.data, bytes_size(octets), INT32_MAX,
                                                                          &packet, &consumed) == DECODE_COMPLETE;
-    return is_packet ? packet : (struct quorum_packet){0};
+    return is_packet && consumed == bytes_size(octets) ? packet : (struct quorum_packet){0};
 }
 
 bool catch_up_read(const struct record *record, guint index, struct catch_up *catch_up)

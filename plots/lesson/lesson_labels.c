@@ -21,7 +21,7 @@ static struct wordings wordings_of_log(struct lesson_builder *builder, int64_t e
 {
     const char *last = words_of_zxid(builder, zxid);
     return (struct wordings){words_of(builder, "epoch %" PRId64 ", zxid %s", epoch, last),
-                             words_of(builder, "e %" PRId64 ", z %s", epoch, last)};
+                             words_of(builder, "e%" PRId64 ", z%s", epoch, last)};
 }
 
 static void label_server(struct lesson_builder *builder, struct lesson_label *label, const struct server_status *status)
@@ -32,6 +32,10 @@ static void label_server(struct lesson_builder *builder, struct lesson_label *la
     } else if (status->vote.candidate != 0) {
         set_role_with_server(builder, label, status->vote.has_quorum ? "agreed" : "usual",
                              status->vote.has_quorum ? "quorum for" : "votes for", status->vote.candidate);
+        if (status->vote.has_quorum) {
+            label->role.brief =
+                words_of(builder, "quorum: %" PRId64, record_server_id(builder->record, status->vote.candidate));
+        }
         label->detail = wordings_of_log(builder, status->vote.epoch, status->vote.zxid);
     } else if (status->state == PEER_LOOKING || (!leads && status->leader == 0)) {
         set_role(label, "usual", "looks for a leader", "looking");
@@ -94,6 +98,9 @@ static struct lesson_label label_of(struct lesson_builder *builder, const struct
     label.stalled_until_ns = state->stalled_until_ns;
     switch (state->kind) {
     case STATE_OTHER:
+        break;
+    case STATE_NOT_STARTED:
+        set_role(&label, "usual", "not started", "not up");
         break;
     case STATE_DOWN:
         set_role(&label, "down", "down", "down");

@@ -13,9 +13,11 @@
 #include "sim/record/added_requests.h"
 #include "sim/record/final_read.h"
 #include "sim/record/queries.h"
+#include "sim/record/steps.h"
 
 #define FEW_REQUESTS 8U
 #define REQUESTS_MAX 30U
+#define SENDING_NS (10 * MS)
 
 struct told_request {
     struct lesson_builder *builder;
@@ -107,6 +109,19 @@ static void tell_repetition(const struct told_request *request, const struct ope
 
 /* ---- the call ---- */
 
+static bool has_lost_connection(const struct told_request *request)
+{
+    const GArray *states = request->builder->order->states;
+    bool has = false;
+    for (guint i = 0; i < states->len; i++) {
+        const struct node_state *state = &g_array_index(states, struct node_state, i);
+        if (state->node == request->call->client && state->time_ns <= request->call->invoked_ns) {
+            has = state->has_lost_connection;
+        }
+    }
+    return has;
+}
+
 static void tell_call(const struct told_request *request)
 {
     const struct operation_row *call = request->call;
@@ -126,6 +141,9 @@ static void tell_call(const struct told_request *request)
         if (call->outcome != OUTCOME_NOT_SENT) {
             propose(request->builder, step, WHO " " HAS " no connection, so %s must wait.", request->what);
         }
+    } else if (has_lost_connection(request)) {
+        propose(request->builder, step, WHO " send" S " %s on a connection that %s no longer has.", request->what,
+                request->server);
     } else if (is_write || is_slow(request)) {
         bool leads = request->timeline->nodes[server].role == LOOK_LEADS;
         propose(request->builder, step, WHO " send" S " %s to %s%s.", request->what, request->server,
@@ -158,14 +176,33 @@ static void tell_acknowledgements(const struct told_request *request, const stru
     }
 }
 
+/* Apache's server sends from other threads, a little later. */
+static bool is_sent_to_followers(const struct record *record, const struct observation_row *proposed)
+{
+    const struct step_row *step = step_that_made(record, proposed->seq);
+    for (guint i = messages_until(record, step != NULL ? step->after_seq : proposed->seq);
+         i < record->messages->len && record_message_at(record, i)->sent_ns < proposed->time_ns + SENDING_NS; i++) {
+        const struct message_row *row = record_message_at(record, i);
+        if (row->from == proposed->node && row->channel == CHANNEL_QUORUM) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void tell_transaction(const struct told_request *request, const struct effect *effect)
 {
     struct lesson_builder *builder = request->builder;
     const struct observation_row *committed = effect->committed;
     bool is_usual = committed != NULL && !is_slow(request) && request->call->outcome == OUTCOME_OK;
     enum weight weight = !is_usual ? WEIGHT_HIGH : request->weight > WEIGHT_USUAL ? WEIGHT_USUAL : WEIGHT_DETAIL;
-    propose(builder, step_of(effect->proposed, weight), "The leader " WHO " proposes %s to its followers%s.",
-            request->what, committed != NULL ? "" : ", and waits for a majority");
+    if (is_sent_to_followers(builder->record, effect->proposed)) {
+        propose(builder, step_of(effect->proposed, weight), "The leader " WHO " proposes %s to its followers%s.",
+                request->what, committed != NULL ? "" : ", and waits for a majority");
+    } else {
+        propose(builder, step_of(effect->proposed, weight),
+                "The leader " WHO " adds %s to its log. No follower is connected to it.", request->what);
+    }
     if (weight > WEIGHT_DETAIL) {
         tell_acknowledgements(request, effect, is_usual ? WEIGHT_DETAIL : WEIGHT_USUAL);
     }

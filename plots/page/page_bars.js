@@ -19,7 +19,7 @@ const BARS_OUTCOME_MEANINGS = ["", "failed, so it had no effect", "it may take e
 const BARS_MARKS = ["", "bars-named", "bars-wrong"];
 const BARS_STILL_MARKS = ["", "cause", "harm"];
 const BARS_STILL_LETTERS = 50; /* so many fit side by side next to the first picture */
-const BARS_LANES_MAX = 14; /* with more, a lane is hidden while none of its bars is in view */
+const BARS_LANES_MAX = 14, BARS_FURTHER_LANES_MAX = 3; /* the latter are for operations that overlap */
 
 /** @returns {Bar[]} in the order of invocation */
 function barsRead() {
@@ -97,6 +97,10 @@ function barsSheet(bars) {
     return {sheet, drawn, lanes, axis, cursor};
 }
 
+/** A lane is then hidden while none of its bars is in view. */
+const barsAreCrowded = () => data.bars.lanes.length
+    > Math.min(BARS_LANES_MAX, new Set(data.bars.lanes).size + BARS_FURTHER_LANES_MAX);
+
 /** @param {Bar[]} bars */
 function barsNote(bars) {
     const all = data.bars.total;
@@ -104,14 +108,14 @@ function barsNote(bars) {
     return "The axis keeps the order of events, not their distances in time. Click a bar, or use the arrow keys." +
         (bars.length < all ? ` The report has ${bars.length} of ${all} operations: those nearest to ${where}, up to ${data.bars.atOnce} at once for a client.` : "") +
         (bars.some((bar) => bar.followsGap) ? " A double line stands where many are left out." : "") +
-        (data.bars.lanes.length > BARS_LANES_MAX ? " Only clients with a bar in view are listed." : "");
+        (barsAreCrowded() ? " Only clients with a bar in view are listed." : "");
 }
 
 function barsAdd() {
     const bars = barsRead();
     const marked = bars.filter((bar) => bar.mark > 0);
     const {sheet, drawn, lanes, axis, cursor} = barsSheet(bars);
-    const isCrowded = lanes.length > BARS_LANES_MAX;
+    const isCrowded = barsAreCrowded();
     const frame = element("div", {class: `bars-frame${isCrowded ? " bars-crowded" : ""}`, tabindex: 0, role: "group",
                                   "aria-label": "The operations of each client. The arrow keys choose one."}, sheet);
     const status = element("p", {class: "bars-status", role: "status"});

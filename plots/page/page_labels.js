@@ -92,8 +92,9 @@ function detailWordings(node, time) {
 /** Of a node's timeouts, the longest is shown.  One that has expired stays until its node has acted on it.
  * @param {number} node @param {number} time */
 function timerAt(node, time) {
+    const stays = nodes[node].kind === "server" ? 0 : STILL_EXPIRED_US; /* a server acts without writing first */
     const running = lesson.timers.filter(([owner, from, , until, hasExpired]) => owner === node && from <= time
-        && time <= until + (hasExpired ? Math.min(STILL_EXPIRED_US, (until - from) / 10) : -1));
+        && time <= until + (hasExpired ? Math.min(stays, (until - from) / 10) : -1));
     const rank = (/** @type {Lesson["timers"][0]} */ [, from, due, until, hasExpired]) =>
         hasExpired && time >= until ? Infinity : due - from;
     const [timer] = running.sort((a, b) => rank(b) - rank(a));

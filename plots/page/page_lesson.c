@@ -380,16 +380,16 @@ struct lesson *page_lesson_tell(const struct page_lesson *page)
     return lesson;
 }
 
-/* A run that fails on the command line gets no tick. */
+/* A run that fails on the command line, or that is not checked, gets no tick. */
 static void add_result(GString *json, const struct page_lesson *page, enum lesson_end end)
 {
     static const char *const ends[] = {
         [LESSON_ENDS_WELL] = "well", [LESSON_ENDS_IN_TROUBLE] = "trouble", [LESSON_ENDS_IN_VIOLATION] = "violation"};
     struct check_outcome outcome = {0};
-    const bool fails = !judge(page->scenario, page->record, &outcome);
+    const bool passes = judge(page->scenario, page->record, &outcome) && outcome_result(&outcome) == RESULT_PASSED;
     g_autofree char *result = judge_conclusion(page->record, &outcome);
     g_autofree char *seed = g_strdup_printf("%" G_GUINT64_FORMAT, page->record->run.seed);
-    json_string(json, "end", ends[fails && end == LESSON_ENDS_WELL ? LESSON_ENDS_IN_TROUBLE : end]);
+    json_string(json, "end", ends[!passes && end == LESSON_ENDS_WELL ? LESSON_ENDS_IN_TROUBLE : end]);
     json_string(json, "result", result);
     json_string(json, "seed", seed);
     outcome_clear(&outcome);

@@ -236,11 +236,11 @@ function drawTimeline() {
 
 const showButton = namedButton("show", "Show what happens", showEnd, "the verdict and all steps (v)");
 const outcome = element("div", {id: "outcome", class: `ends-${lesson.end}`, role: "status", tabindex: 0},
-    element("p", {id: "headline", class: lesson.headline.length > 60 ? "is-long" : ""},
+    element("p", {id: "headline", class: lesson.headline.length > 50 ? "is-long" : ""},
             `${{well: "✓", trouble: "⚠", violation: "✗"}[lesson.end]} ${lesson.headline}`),
     element("p", {}, ...lesson.price === null ? [] : [element("b", {id: "price"}, `The price: ${lesson.price}. `)],
-            element("span", {id: "verdict"}, lesson.verdict)),
-    element("p", {id: "result", title: "the last line of 'zksim run'"}, `Result: ${lesson.result}`));
+            element("span", {id: "verdict"}, lesson.verdict), " ",
+            element("span", {id: "result", title: "as 'zksim run' gives it"}, `Result: ${lesson.result}.`)));
 const otherLink = document.getElementById("other");
 if (otherLink && !document.querySelector(".of-cure")) {
     outcome.append(namedButton("to-cure", "See the cure ▶", () => otherLink.click()));

@@ -335,6 +335,9 @@ static guint describe_values(struct page_data *data, const struct observation_ro
             g_string_append(text, step_down_reason_name((enum step_down_reason)value));
         } else if (strcmp(meanings[i], "drop reason") == 0) {
             g_string_append(text, drop_reason_name((enum drop_reason)value));
+        } else if (strcmp(meanings[i], "transaction type") == 0) {
+            g_autofree char *name = record_word(data->record, WORD_OPERATION, (int32_t)value);
+            g_string_append(text, name);
         } else if (strcmp(meanings[i], "exit reason") == 0) {
             g_autofree char *words = exit_words_of_refusal(data->record, row);
             g_string_append(text, words);

@@ -8,7 +8,8 @@
 
 const LINE_HEIGHT = 19, CLIENT_HEIGHT = 48, CLIENT_GAP = 20, STAGE_MARGIN = 8, SMALL_NODE = 20;
 const WAY_POINTS = 96, WAY_ASIDE = 8, WAY_LEAST = 44, WAY_CLEARANCE = 13, ENVELOPE = 28, CUT_LINKS_MAX = 10;
-const LABEL_HEIGHT = 22, LABEL_REACH = 150, LABEL_GRID = 6, LABEL_NEAR = 24, LABEL_LETTERS = 32, STRETCH_MAX = 1.6;
+const LABEL_HEIGHT = 22, LABEL_REACH = 150, LABEL_GRID = 6, LABEL_NEAR = 24, LABEL_LETTERS = 32;
+const STRETCHES = [1.6, 1.5, 1.4, 1.3, 1.2, 1.1, 1, 0.9, 0.8];
 
 const CROSS = "M-7,-7 l14,14 m0,-14 l-14,14";
 
@@ -46,7 +47,8 @@ const areApart = (a, b, gap) =>
  * @param {number} node @param {boolean} isBrief */
 function neededWidth(node, isBrief) {
     const {times, all} = nodeLabels[node];
-    const roles = [...beliefs[node * FIELDS + LOOK].times, ...times].map((time) => roleWordings(node, time).pop());
+    const roles = [...beliefs[node * FIELDS + LOOK].times, ...times]
+        .map((time) => roleWordings(node, time).slice(-1)[0]);
     const said = all.flatMap(({role, detail, isBlocked: isWaiting, stalledUntil}) =>
         [...isBrief ? [detail[1]] : [role[0], detail[0]], isWaiting && "blocked", stalledUntil > 0 && "disk stalled"]);
     const clock = ownClock(node, end) === "" ? [] : ["clock 00.000"];
@@ -54,29 +56,30 @@ function neededWidth(node, isBrief) {
                     ...[...new Set([...roles, ...said, ...clock])].map((one) => textWidth(one || "")));
 }
 
-/** The largest ring of such nodes that fits between the corners, or null.  A wide stage stretches it.
+/** The largest ring of such nodes that fits between the corners, or null.  It is stretched to the stage.
  * @param {StagePlan} plan @param {number} half  of a node's height @param {boolean} isBrief @returns {?StagePlan} */
 function fitRing(plan, half, isBrief) {
     const count = stageMembers.length, first = count === 2 ? Math.PI : -Math.PI / 2;
     const angles = stageMembers.map((_, at) => first + 2 * Math.PI * at / count);
     const ups = angles.map(Math.sin), top = Math.min(...ups), bottom = Math.max(...ups);
     const sizes = stageMembers.map((node) => ({
-        width: half === SMALL_NODE ? 2 * half : Math.min(Math.max(2 * half, neededWidth(node, isBrief) + 20), 180),
+        width: half === SMALL_NODE ? 2 * half : Math.min(Math.max(2 * half, neededWidth(node, isBrief) + 12), 180),
         height: 2 * half, round: Math.min(half, 26)}));
     const hasRoom = (/** @type {Box} */ box) =>
         Math.abs(2 * box.x - plan.width) + box.width + 2 * STAGE_MARGIN <= plan.width
         && Math.abs(2 * box.y - plan.height) + box.height + 2 * STAGE_MARGIN <= plan.height
         && plan.corners.every((corner) => areApart(box, corner, CLIENT_GAP));
+    const gap = isBrief ? half / 4 : ENVELOPE, stretches = STRETCHES.filter((one) => one >= 1 || isBrief);
     for (let radius = count === 1 ? 0 : Math.min(plan.width, plan.height) / 2; radius >= 0; radius -= 4) {
         const centre = {x: plan.width / 2, y: plan.height / 2 - radius * (top + bottom) / 2};
-        for (let stretch = STRETCH_MAX; stretch > 0.99 && (count < 3 || centre.y + radius < plan.height);
-             stretch -= 0.05) {
+        for (const stretch of count < 3 || centre.y + radius < plan.height ? stretches : []) {
             const ring = angles.map((angle, at) => ({x: centre.x + stretch * radius * Math.cos(angle),
                                                      y: centre.y + radius * Math.sin(angle), ...sizes[at]}));
-            if (2 * stretch * radius > plan.width || !ring.every(hasRoom)) continue;
-            const gap = isBrief ? half / 4 : ENVELOPE;
-            const fits = ring.every((box, at) => ring.slice(0, at).every((other) => areApart(box, other, gap)));
-            return fits || half === SMALL_NODE ? {...plan, centre, radius, stretch, ring} : null;
+            const fits = half === SMALL_NODE
+                || ring.every((box, at) => ring.slice(0, at).every((other) => areApart(box, other, gap)));
+            if (fits && 2 * stretch * radius <= plan.width && ring.every(hasRoom)) {
+                return {...plan, centre, radius, stretch, ring};
+            }
         }
     }
     return null;
@@ -282,11 +285,12 @@ function stageArrows(plan, walls, time) {
     });
 }
 
-/** Offsets from a point, the nearest first. */
+/** Offsets from a point, the nearest first.  A label stands further from its arrow only if it must. */
 const labelOffsets = Array.from({length: (2 * LABEL_REACH / LABEL_GRID + 1) ** 2}, (_, at) => {
     const side = 2 * LABEL_REACH / LABEL_GRID + 1;
     return {x: at % side * LABEL_GRID - LABEL_REACH, y: Math.floor(at / side) * LABEL_GRID - LABEL_REACH};
 }).sort((a, b) => Math.hypot(a.x / 2, a.y) - Math.hypot(b.x / 2, b.y));
+const labelPlaces = [LABEL_NEAR, 2.5 * LABEL_NEAR].flatMap((near) => labelOffsets.map((offset) => ({...offset, near})));
 
 const labelled = {key: "", /** @type {Map<string, Box>} */ places: new Map()};
 
@@ -309,9 +313,9 @@ function placeLabels(plan, arrows, lines) {
     for (const words of new Set(arrows.map((arrow) => arrow.words))) {
         const size = {width: textWidth(words, true) + 12, height: LABEL_HEIGHT, round: 0};
         const own = arrows.filter((arrow) => arrow.words === words).slice(0, 4).map(({way}) => way);
-        for (const {x, y} of labelOffsets) {
+        for (const {x, y, near} of labelPlaces) {
             const place = own.map((way) => ({x: pointOn(way, 0.5).x + x, y: pointOn(way, 0.5).y + y, ...size}))
-                .find((box, at) => isFree(box) && !avoids(box, own[at], LABEL_NEAR, LABEL_NEAR));
+                .find((box, at) => isFree(box) && !avoids(box, own[at], near, near));
             if (place) {
                 labelled.places.set(words, place);
                 boxes.push(place);

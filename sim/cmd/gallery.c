@@ -104,8 +104,7 @@ static bool run_exhibit(struct gallery *gallery, const struct exhibit *exhibit, 
     *run = (struct run){record_new(), repeat_text(&repeat), scenario, NULL, node_states_new()};
     struct simulation_options options = run_simulation_options(&repeat.options, repeat.seed, RECORD_MESSAGES);
     options.command = run->command;
-    options.gate = node_states_gate;
-    options.gate_self = run->states;
+    node_states_watch(run->states, &options);
     struct check_outcome outcome = {0};
     repeat_now_running(scenario->name, repeat.seed, &repeat.options);
     /* A repetition would pass the gate again. */

@@ -883,6 +883,7 @@ struct ensemble *ensemble_new(const struct scenario *scenario, const struct simu
     ensemble->world->crashes_end_starts = ensemble->settings.value[SETTING_DATA_SIZE] > 0;
     set_record(ensemble->world, scenario, options, record);
     world_set_gate(ensemble->world, options->gate, options->gate_self);
+    ensemble->world->at_rest = options->at_rest;
     world_start(ensemble->world);
     for (uint32_t i = 0; options->epoch != 0 && i < ensemble->world->node_count; i++) {
         clock_set_epoch(&ensemble->world->nodes[i].clock, options->epoch);

@@ -95,11 +95,12 @@ struct simulation_options {
     void *pause_self;
     world_gate *gate; /* NULL: none */
     void *gate_self;
-    const char *words;        /* 4lw.commands.whitelist; NULL: none but srvr */
-    const char *super_digest; /* superDigest, "user:hash"; NULL: nobody's */
-    const char *load_disks;   /* what the servers' disks hold at the start (data_directory.h); NULL: nothing */
-    const char *dump_disks;   /* where they are left at the end; NULL: nowhere */
-    const int64_t *pauses_ns; /* rising */
+    world_rest_watcher *at_rest; /* NULL: none; it needs the gate's `self` */
+    const char *words;           /* 4lw.commands.whitelist; NULL: none but srvr */
+    const char *super_digest;    /* superDigest, "user:hash"; NULL: nobody's */
+    const char *load_disks;      /* what the servers' disks hold at the start (data_directory.h); NULL: nothing */
+    const char *dump_disks;      /* where they are left at the end; NULL: nowhere */
+    const int64_t *pauses_ns;    /* rising */
     size_t pause_count;
     const struct application_calls
         *outside; /* of a node "outside" for clients that are not simulated (external.h); NULL: none */

@@ -105,7 +105,10 @@ def test_contrast(browser):
         browser.open(cases.three_phase_commit())
         browser.screenshot(scheme)
         outlines = browser.run("return [...document.querySelectorAll('svg.wide text')].map((text) => getComputedStyle(text).stroke)")
-        check(set(outlines) == {"none", "rgb(255, 255, 255)"}, f"{scheme}: the dark words of the first picture have the outlines {set(outlines)}")
+        ground, ink = browser.run("return ['rect', '.note'].map((one) => "
+                                  "getComputedStyle(document.querySelector('svg.wide ' + one)).fill)")
+        check(set(outlines) == {"none", ground} and [ground, ink] == [browser.run(COLOUR, name) for name in ("paper", "ink")],
+              f"{scheme}: the first picture has {ink} on {ground}, with the outlines {set(outlines)}")
         levels = {name: luminance(browser.run(COLOUR, name)) for name in {name for pair in pairs for name in pair}}
         papers.append(levels["paper"])
         browser.devtools("Emulation.setEmulatedMedia", features=[])

@@ -264,9 +264,80 @@ def test_a_follower_shows_what_it_applied_from_its_own_log(browser):
         step_to(browser, "proposes")
         act(browser, "#crash-leader")
         browser.click("#show")
-        check_says(browser, "#stage", 'server-1: follows epoch 2; x = "1"')
+        check_says(browser, "#stage", 'server-1: follows server-2; x = "1"')
         widths = browser.run("return [overview.clientWidth, overview.viewBox.baseVal.width]")
         check(widths[0] == widths[1], f"the overview is stretched: {widths}")
+
+
+def test_five_servers_keep_the_faults_of_a_lesson(browser):
+    with lecture(browser, "five-and-undo", page="dropped-write.html"):
+        step_to(browser, "proposes")
+        act(browser, "#do-crash", "server-1")
+        changed = browser.run("return lesson.digest")
+        act(browser, "#servers [value='5']")
+        step_to(browser, "server-5 drops /x = 2")
+        act(browser, "#undo")
+        check(browser.run("return lesson.digest") == changed, "Undo brings the three servers and the crash back")
+
+
+def node_says(browser, name):
+    return browser.run("return [...[...document.querySelectorAll('.ring-node')].find((one) => one.textContent"
+                       ".startsWith(arguments[0] + ':')).querySelectorAll('text')].slice(1).map((one) => one.textContent)",
+                       name)
+
+
+def test_the_picture_tells_without_the_sentences(browser):
+    def check_step(words, labels, **said):
+        step_to(browser, words)
+        check(set(labels) <= set(seen(browser, ".ring-label")), (words, seen(browser, ".ring-label")))
+        for name, lines in said.items():
+            check(node_says(browser, name.replace("_", "-")) == lines, node_says(browser, name.replace("_", "-")))
+
+    with lecture(browser, "state", page="recovered-write.html") as server:
+        check_step("server-1 votes for itself", ["vote for server-1"], client_2=["connection lost"],
+                   server_2=["votes for server-2", "epoch 1, zxid 1.3"])
+        check_step("changes its vote", [], server_2=["quorum for server-1", "epoch 1, zxid 1.4"])
+        browser.click("#next")
+        check(seen(browser, "td .is-proposed") == ["/x = 2"] * 2, seen(browser, "td"))
+        check_step("finds the leader", ["DIFF: 1.4 (/x = 2)"])
+        check(seen(browser, "td .is-proposed") == ["/x = 2"] * 3, "the log changes in that step")
+        browser.visit(server.address + "dropped-write.html", PROJECTOR)
+        check_step("server-3 starts again", [], server_3=["starts", 'x = "1"'])
+        check_step("server-3 finds the leader", ["TRUNC: drop after 1.3"])
+        check(seen(browser, "td del") == ["/x = 2"], "the log changes in that step")
+        browser.visit(server.address + "2pc-blocked.html", PROJECTOR)
+        check_step("stalls", [], coordinator=["waits for votes", "disk stalled"])
+        step_to(browser, "ask the others")
+        check("delayed" not in browser.text("#stage"), "no fault delays anything")
+        check_step("are blocked", [], A=["? voted yes", "blocked"])
+        browser.visit(server.address + "3pc-partition-cure.html", PROJECTOR)
+        check_step("a yes from everybody", ["precommit"])
+        check(browser.count(".ring-wall") == 0, "the cut has a step of its own")
+        step_to(browser, "The network cuts")
+        check(browser.count(".ring-wall") == 2, "the cut is drawn")
+        step_to(browser, "C and D get")
+        check([browser.count(f".ring-node.is-{look}") for look in ("precommitted", "preaborted")] == [2, 3], "two looks")
+
+
+def test_the_lesson_fits_its_window(browser):
+    with lecture(browser, "sizes", page="dropped-write.html") as server:
+        heights = []
+        for size in (1920, 1080), (1366, 657), PROJECTOR:
+            browser.visit(server.address + 'dropped-write.html?what-if={"edits":[{"kind":"servers","number":5}]}', size)
+            browser.click("#show")
+            check(browser.run("return logPanel.scrollHeight <= logPanel.clientHeight"), f"{size}: a log is hidden")
+            heights.append(browser.run("return document.querySelector('.is-member text').getBoundingClientRect().height"))
+        check(heights[0] > 1.4 * heights[2], heights)
+
+
+def test_enter_writes_the_value(browser):
+    with lecture(browser, "enter", page="zookeeper.html"):
+        step_to(browser, "reads")
+        choose(browser, "client-1")
+        browser.click("#value")
+        with new_page(browser):
+            browser.press("77" + ENTER)
+        check_says(browser, "#sentence", "/x = 77")
 
 
 def test_the_number_of_servers_is_a_choice(browser):
@@ -428,6 +499,8 @@ def test_a_finger_makes_a_what_if(browser):
     with serving("recipes/one-write") as server:
         browser.visit(server.address + "#t=4.5", PHONE)
         tap(browser, "#node-2")
+        wait_until(lambda: browser.run("return actionPanel.getBoundingClientRect().bottom <= innerHeight + 1"),
+                   "the actions come into view")
         browser.screenshot("what-if-phone")
         check(browser.run("return document.documentElement.scrollWidth") <= PHONE[0], "it is too wide")
         browser.run("window.isOld = true")

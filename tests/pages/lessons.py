@@ -21,6 +21,7 @@ NODE = r"(?:server-\d|observer-\d|client-\d+|coordinator|[A-D])"
 NODES = rf"{NODE}(?:(?:, | and ){NODE})*"
 AT_ONCE_NS = 350 * 10**6  # nodes that do the same within this time share a step
 SCENARIOS = ("recipes/one-write", "recipes/stale-read", "recipes/sync-read", "recipes/paused-holder",
+             "recipes/minority-leader", "recipes/write-then-read",
              "recipes/no-split-brain", "recipes/leader-alone-logs", "recipes/follower-logs-too",
              "recipes/split-brain", "recipes/slow-clock", "recipes/cautious-lease", "recipes/herd", "recipes/no-herd",
              "flaws/commit-without-quorum",
@@ -108,7 +109,31 @@ def test_the_result_is_that_of_the_command_line(folder):
         done = subprocess.run([ZKSIM, "run", "told.scn", "--report", "told.html"], cwd=folder, capture_output=True,
                               text=True, check=False)
         check(lesson["end"] == end and lesson["result"] in done.stdout.splitlines(), (lesson["result"], done.stdout))
+        Path(folder, "what-if.scn").write_text(lesson["changes"]["saved"])
+        saved = subprocess.run([ZKSIM, "run", "what-if.scn"], cwd=folder, capture_output=True, check=False)
+        check(saved.returncode == done.returncode == bool(line), (line, saved))
         check(("NOT as expected: " in Path(folder, "told.html").read_text()) == bool(line), line)
+
+
+def test_a_site_tells_only_those_that_it_sends_to():
+    with serving("quorum-partition") as server:
+        lesson = server.lesson({"kind": "drop", "time": 4032112, "nodes": ["B", "C"]})
+    in_order(lesson, "A still have no decision, so they ask", "B takes over", "tells C and D to prepare to abort",
+             "C takes over", "so it prepares to abort", "C knows that enough sites are now prepared to abort")
+
+
+def test_a_read_waits_behind_its_own_write():
+    with serving("recipes/one-write") as server:
+        lesson = server.lesson({"kind": "read", "time": 3000300, "nodes": ["client 1"], "path": "/x"})
+    in_order(lesson, "client-1 reads the copy at server-1: /x = 1. It has waited behind the client's own write")
+
+
+def test_a_repeated_write_is_told():
+    with serving("recipes/steady-writes") as server:
+        lesson = server.lesson({"kind": "crash", "time": 4000400, "nodes": ["server 5"]})
+    in_order(lesson, "client-2 gets no answer to “/x = 2”", "takes effect after all", "repeats that request",
+             "takes effect twice")
+    check("cannot send" not in story(lesson), story(lesson))
 
 
 def test_a_saved_run_of_chaos_has_the_same_digest(folder):
@@ -245,8 +270,7 @@ def is_elected(past, voters, leader, reason):
                 leader == max(newest) and newest != list(logs)}[reason]
 
 
-def is_synchronised(past, nodes, leader, last, means):
-    method = {"sends a snapshot": "SNAP", "lacks what": "TRUNC", "is at": "DIFF", "has no": "DIFF"}[means]
+def is_synchronised(past, nodes, leader, last, method):
     (code,), = past.rows("SELECT code FROM packet_types WHERE name = ?", method)
     return all(any((row[1], row[2], row[4]) == (number(leader), code, zxid(last))
                    for row in past.said(node, "sync-received")) for node in each(nodes))
@@ -352,8 +376,8 @@ CLAIMS = {
     rf"({NODE}),? [^.]*stops leading": all_say("resigned"),
     rf"^({NODES}) votes? yes": all_say("voted", 1),
     rf"^({NODES}) votes? no": all_say("voted", 0),
-    rf"^({NODES}) .*prepare to commit": all_say("precommitted"),
-    rf"^({NODES}) .*prepare to abort": all_say("preaborted"),
+    rf"^({NODES}) .*prepares? to commit": all_say("precommitted"),
+    rf"^({NODES}) .*prepares? to abort": all_say("preaborted"),
     rf"^({NODES}) \w+ blocked": all_say("blocked"),
     rf"^({NODES}) ha[^.]*\. (?:(No) site that|\w+ \w+ prepared, and)": is_prepared,
     rf"^({NODES}) drops? .* log.*the new leader lacks": lambda past, nodes: all(
@@ -377,8 +401,7 @@ CLAIMS = {
         and all(past.said(node, "epoch-accepted", 0)[-1][1] == int(epoch) for node in each(nodes))),
     rf"({NODE}) has not noticed, and still believes that it leads": lambda past, node: (
         past.state(node) == "restart" and not past.said(node, "looking", past.said(node, "established", 0)[-1][0])),
-    rf"({NODES}) finds? the leader ({NODE})\. \w+ last zxid is (\d+\.\d+)\. The leader "
-    "(sends a snapshot|lacks what|is at|has no)": is_synchronised,
+    rf"({NODES}) finds? the leader ({NODE})\. \w+ last zxid is (\d+\.\d+)\. The leader .*(SNAP|TRUNC|DIFF)": is_synchronised,
     rf"^({NODES}) \w+ dropped by ({NODE})": lambda past, nodes, leader: all(
         number(node) in [row[1] for row in past.said(leader, "learner-dropped", 0)] for node in each(nodes)),
     rf"({NODES}) [^.]*, so \w+ stops? serving": lambda past, nodes: all(

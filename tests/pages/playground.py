@@ -19,7 +19,8 @@ sys.path[:0] = [str(TESTS / "support"), str(TESTS / "browser")]
 from chromium import ELEMENT, FOLDER, PHONE, Browser
 from harness import TEST_SECONDS, TOP, ZKSIM, check, run_tests, wait_until, zksim
 from layout import MEASURE
-from what_if import AT_ONCE, PROJECTOR, check_ends, choose, click_words, prefer, step_to, step_to_shared_instant
+from what_if import (AT_ONCE, PLAY, PROJECTOR, check_ends, choose, click_words, prefer, step_to,
+                     step_to_shared_instant)
 
 BUILD = Path(TOP, "build/playground")
 ADDRESS = (BUILD / "index.html").as_uri()
@@ -124,7 +125,7 @@ def labels_of(browser, lesson):
     visit(browser, f"{ADDRESS}#lesson={lesson}")
     with in_frame(browser):
         return browser.run("return lesson.steps.map(({time}) => "
-                           "nodes.map((_, node) => roleWordings(node, time).filter(Boolean).pop()))")
+                           "nodes.map((_, node) => roleWordings(node, time).filter(Boolean).at(-1)))")
 
 
 def test_labels_tell_the_present_state(browser):
@@ -157,6 +158,17 @@ def test_the_first_screen_runs_and_takes_clicks(browser):
             check((faults := browser.run(MEASURE)) == [], faults)
 
 
+def test_the_first_screen_has_a_new_leader_in_ten_seconds(browser):
+    visit(browser, enters_first=True)
+    with in_frame(browser):
+        browser.click("#crash-leader")
+    with in_frame(browser):
+        prefer(browser, motion="no-preference")
+        check(browser.count("#controls #speed") == 1, "the speed can be chosen")
+        browser.run(PLAY, 9000)
+        check(browser.count(".ring-node.is-down") == browser.count(".ring-node.is-leads") == 1, browser.text("#stage"))
+
+
 def test_the_library_has_groups_and_long_lines_wrap(browser):
     visit(browser)
     edit(browser, f"# {'a long line ' * 30}\nrun for 1s\n")
@@ -165,6 +177,7 @@ def test_the_library_has_groups_and_long_lines_wrap(browser):
     check(browser.text("#groups summary").startswith("Lessons"), browser.text("#groups summary"))
     listed = browser.run("return [...document.querySelectorAll('#groups button')].map(({value}) => value)")
     check(set(LIBRARY) <= set(listed), set(LIBRARY) - set(listed))
+    check("overloaded-leader" not in LIBRARY and "recipes/herd" in LIBRARY, "only what fits into the memory is offered")
     check((BUILD / "index.html").stat().st_size <= 2_500_000, "the file is too large")
 
 
@@ -438,6 +451,8 @@ def test_a_phone_needs_no_sideways_scrolling(browser):
         check(browser.run(fits, PHONE[0]), "the lesson")
     browser.screenshot("playground-phone-lesson")
     browser.click("#to-workbench")
+    browser.click("#groups button:last-of-type")
+    check(browser.run("return editor.getBoundingClientRect().bottom > 100"), "the chosen text comes into view")
     browser.screenshot("playground-phone-editor")
     check(browser.run(fits, PHONE[0]) and browser.run("return byId('workbench').scrollWidth") <= PHONE[0], "the editor")
 

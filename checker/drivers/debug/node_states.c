@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/record/record.h"
+#include "sim/run/simulation.h"
 
 #define CHANGES_MAX 30000U
 
@@ -63,7 +64,9 @@ static void ask(const struct node_states *states, const struct world *world, uin
     const struct world_node *node = &world->nodes[index];
     state->is_paused = node->paused;
     state->stalled_until_ns = (int64_t)MIN(node->disk_stalled_until, (instant_ns)INT64_MAX);
-    if (node->life != LIFE_UP) {
+    if (node->life == LIFE_DOWN && node->boots == 0) {
+        state->kind = STATE_NOT_STARTED;
+    } else if (node->life != LIFE_UP) {
         state->kind = node->starting ? STATE_STARTING : STATE_DOWN;
     } else if (node->kind == NODE_SERVER && !node->is_apache) {
         state->kind = STATE_SERVER;
@@ -142,12 +145,18 @@ static void look_around(void *self, const struct world *world)
     states->stepped = NODE_NONE;
 }
 
-void node_states_gate(void *self, struct world *world, const struct world_event *event)
+static void note_event(void *self, struct world *world, const struct world_event *event)
 {
     struct node_states *states = self;
     timers_gate(states->timers, world, event);
-    world->at_rest = event == NULL || world->record == NULL ? NULL : look_around;
     states->stepped = event == NULL ? NODE_NONE : event->node;
+}
+
+void node_states_watch(struct node_states *states, struct simulation_options *options)
+{
+    options->gate = note_event;
+    options->at_rest = look_around;
+    options->gate_self = states;
 }
 
 const GArray *node_states_changes(const struct node_states *states)

@@ -13,6 +13,7 @@
 
 enum state_kind {
     STATE_OTHER, /* only its own code knows: a plug-in, a program, or Apache's server */
+    STATE_NOT_STARTED,
     STATE_DOWN,
     STATE_STARTING,
     STATE_SERVER,
@@ -40,8 +41,9 @@ struct node_state {
 struct node_states *node_states_new(void);
 void node_states_free(struct node_states *states);
 
-/* `self` is the result of node_states_new(). */
-world_gate node_states_gate;
+/* Lets them watch the run of these options. */
+struct simulation_options;
+void node_states_watch(struct node_states *states, struct simulation_options *options);
 
 /* After the run: struct node_state, for each change in order.  If there are too many, a node's next one is
  * to STATE_OTHER, and is its last. */

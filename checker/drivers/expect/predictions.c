@@ -318,6 +318,7 @@ static bool go_on(const struct experiment *self, const struct scenario *scenario
     options.trail = NULL;
     options.points = NULL;
     options.gate = NULL;
+    options.at_rest = NULL;
     options.dump_disks = NULL;
     options.progress = NULL;
     options.on_action = NULL;

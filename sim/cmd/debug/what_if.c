@@ -39,8 +39,7 @@ static bool make_run(const struct what_if *order, const struct edited *edited, s
                                      exhibit->guarantee, exhibit->price, edited,      .file = SAVED_NAME};
     struct simulation_options options = run_simulation_options(debugged->options, debugged->seed, RECORD_MESSAGES);
     options.progress = order->progress;
-    options.gate = node_states_gate;
-    options.gate_self = run->states;
+    node_states_watch(run->states, &options);
     return judged_run(run->scenario, &options, (struct judging){.repeats = REPEATS_NEVER}, run->record, error);
 }
 

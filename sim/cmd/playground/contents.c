@@ -12,6 +12,7 @@
 #include "sim/cmd/playground/installed_only.h"
 #include "sim/run/apache_servers.h"
 
+#define CLIENTS_MAX 100 /* more do not fit into the memory of a run */
 #define LIBRARY "scenarios"
 #define FIRST_SCENARIO LIBRARY "/recipes/steady-writes.scn"
 
@@ -73,7 +74,8 @@ static void add_if_playable(GString *json, const char *path)
     g_autoptr(owned_scenario) scenario =
         installed_only_check(text, 1, NULL) ? run_parse_scenario(PLAYGROUND_FILE, text, 1, &options, NULL) : NULL;
     bool is_for_jar = g_str_has_prefix(name, "apache/"); /* without --apache these pass, which would mislead */
-    if (scenario != NULL && !is_for_jar && !apache_servers_asked(scenario, &options.settings)) {
+    if (scenario != NULL && !is_for_jar && scenario->settings.value[SETTING_CLIENTS] <= CLIENTS_MAX &&
+        !apache_servers_asked(scenario, &options.settings)) {
         json_object(json, NULL);
         json_string(json, "name", name);
         json_string(json, "title", scenario->title);
