@@ -205,6 +205,7 @@ static const char *words_of_service(struct lesson_builder *builder)
             worst = "No read is stale";
         }
     }
+    down = builder->has_refusal ? NULL : down; /* the lesson is about the lock */
     return down == NULL    ? worst != NULL ? worst : words_of_peace(builder)
               : worst == NULL ? down
                            : words_of(builder, "%s. %s", worst, down);

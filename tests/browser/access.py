@@ -107,7 +107,8 @@ def test_contrast(browser):
         outlines = browser.run("return [...document.querySelectorAll('svg.wide text')].map((text) => getComputedStyle(text).stroke)")
         ground, ink = browser.run("return ['rect', '.note'].map((one) => "
                                   "getComputedStyle(document.querySelector('svg.wide ' + one)).fill)")
-        check(set(outlines) == {"none", ground} and [ground, ink] == [browser.run(COLOUR, name) for name in ("paper", "ink")],
+        wanted = ["rgb({}, {}, {})".format(*browser.run(COLOUR, name)) for name in ("paper", "ink")]
+        check(set(outlines) == {"none", ground} and [ground, ink] == wanted,
               f"{scheme}: the first picture has {ink} on {ground}, with the outlines {set(outlines)}")
         levels = {name: luminance(browser.run(COLOUR, name)) for name in {name for pair in pairs for name in pair}}
         papers.append(levels["paper"])

@@ -49,13 +49,13 @@ def links_of(page):
 def test_pages(folder):
     installed(folder, "report", "--gallery", "new/site")
     site = pages(folder, "new/site")
-    check(len(site) == 20 and set(site) == {f"{name}.html" for name in ("index", *SECTIONS.sections())}, sorted(site))
+    check(len(site) == 22 and set(site) == {f"{name}.html" for name in ("index", *SECTIONS.sections())}, sorted(site))
     for name, page in site.items():
         check(folder not in page and TOP not in page and len(page.encode()) < 1000000, f"{name} names a path, or is too long")
         for link in links_of(page):
             file, _, anchor = link.partition("#")
             check(anchor.startswith("t=") or (file or name) in site and (not anchor or f'id="{anchor}"' in site[file or name]), f"{name}: {link}")
-    check(site["index.html"].count("<svg") == 19 and "<script" not in site["index.html"], "a picture for each page")
+    check(site["index.html"].count("<svg") == 21 and "<script" not in site["index.html"], "a picture for each page")
     check(data_of(site["2pc-blocked.html"])["opens"] < 5000000, "it opens where the sites block, not where the run ends")
     check(not re.search(r"\(group 0\)|register 0", site["index.html"]), "a number that tells nothing")
     check("token 4, and refuses" in site["index.html"] and "token 0x" not in site["index.html"], "fencing")

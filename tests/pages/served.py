@@ -30,15 +30,16 @@ def small(folder, length="2s"):
 
 
 def check_saved(lesson, command=None, saved=None):
-    """The saved what-if is the same run, and passes."""
+    """The saved what-if is the same run, and has the same result."""
     changes = lesson["changes"]
     with tempfile.TemporaryDirectory() as elsewhere:
         Path(elsewhere, changes["file"]).write_text(saved or changes["saved"], encoding="utf-8")
         words = (command or changes["command"]).split()[1:]
         done = subprocess.run([ZKSIM, *words, "--format", "json"], cwd=elsewhere, capture_output=True, check=False)
-    may_fail = saved or b"no server ever served" in done.stdout  # no expectation can excuse that
-    check(done.returncode in ((0, 1) if may_fail else (0,)), (changes["saved"], done))
+    fails = lesson["result"].startswith("NOT as expected")
+    check(done.returncode in ((0, 1) if saved else (fails,)), (changes["saved"], lesson["result"], done))
     check(json.loads(done.stdout)["digest"] == lesson["digest"], (changes["saved"], done))
+    return json.loads(done.stdout)
 
 
 def check_changes(*arguments, **options):
@@ -163,10 +164,10 @@ def test_drawn_what_ifs_are_told_and_saved():
             lesson = server.lesson(*edits, name=name)
             times = [step["time"] for step in lesson["steps"]]
             check(times == sorted(times) and len(times) <= 60 and story(lesson).isprintable(), (name, edits))
+            verdicts = check_saved(lesson)["verdicts"]
             check((lesson["end"] == "violation" or lesson["price"] is not None)
-                  == ("\nexpect   violated" in lesson["changes"]["saved"]), (name, edits, lesson["headline"]))
+                  == any(row["verdict"] == "violated" for row in verdicts), (name, edits, lesson["headline"]))
             check(lesson["changes"]["saved"].startswith("title    " + lesson["headline"][:8]), lesson["headline"])
-            check_saved(lesson)
 
 
 def test_requests_say_why():
