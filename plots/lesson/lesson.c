@@ -8,14 +8,16 @@
 #include "protocol/flaw.h"
 #include "sim/base/text/number_table.h"
 #include "sim/base/text/order.h"
+#include "sim/record/added_requests.h"
 #include "sim/record/queries.h"
 
 #define STEPS_USUAL 13U
 #define STEPS_MANY 17U    /* even of key steps, unless the user has added some */
 #define STEPS_OF_ADDED 4U /* more, for each of those */
 #define STEPS_MAX 30U
-#define STAYING_MAX 300U /* the last step then counts the rest */
-#define REPEATS_MAX 2U   /* of one sentence about one node; further ones are details */
+#define STAYING_MAX 300U    /* the last step then counts the rest */
+#define REPEATS_MAX 2U      /* of one sentence about one node; further ones are details */
+#define JOINED_NS (10 * MS) /* A shared step has one picture, so its events must not be further apart. */
 #define SEQ_OF_VIOLATION UINT64_MAX
 
 struct candidate {
@@ -103,7 +105,8 @@ static GArray *join_equals(GArray *proposed, guint node_count, const GArray *edi
         struct candidate *same = at == 0 || at < last_change ? NULL : candidate_at(joined, at - 1);
         bool has_plural =
             strchr(next.text, *AS("", "")) != NULL || strchr(next.text, *WHO) == NULL || next.last.look == STEP_FAULT;
-        if (same == NULL || !has_plural || next.from_ns - same->from_ns > AT_ONCE_NS / 3 ||
+        if (same == NULL || !has_plural ||
+            next.from_ns - same->from_ns > (next.last.look == STEP_FAULT ? 0 : JOINED_NS) ||
             has_node(same->nodes, next.last.node) || has_edit_between(edits, same->from_ns, next.from_ns) ||
             (next.last.look != STEP_FAULT && has_gone_on(same->nodes, of_node, at))) {
             next.nodes = g_array_new(FALSE, FALSE, sizeof(int32_t));
@@ -306,6 +309,8 @@ struct lesson *lesson_new(const struct lesson_order *order)
     g_autoptr(GHashTable) in_doubt = g_hash_table_new(NULL, NULL);
     builder.in_doubt = in_doubt;
     effects_init(&builder.effects, order->record);
+    g_autofree bool *is_added = added_requests(order->record);
+    builder.is_added = is_added;
     look_at_recipes(&builder);
     tell_faults(&builder);
     tell_commit(&builder);

@@ -40,6 +40,7 @@ struct lesson_builder {
     const struct finding *finding; /* or NULL */
     struct lesson *lesson;
     struct effects effects;
+    const bool *is_added; /* by operation: a line `then` has asked for it; NULL if there is none */
     GArray *proposed;
     GStringChunk *texts;
     GHashTable *in_doubt;     /* the writes that were told as proposed, and that their leader never committed */
@@ -96,6 +97,9 @@ const char *words_of_minority(struct lesson_builder *builder, const struct timel
 
 /* The rest of an outage's cause names settings, which a lecture does without. */
 const char *words_of_cause(struct lesson_builder *builder, const struct outage_phase *phase);
+
+/* Returns NULL if the client has none. */
+const struct script *script_of_client(const struct lesson_builder *builder, int32_t client);
 
 /* " The scenario ties client-1 to server-3.", or "" if each majority has a server that it may use. */
 const char *words_of_tie(struct lesson_builder *builder, int32_t client);

@@ -13,8 +13,9 @@ struct site {
     uint32_t asked;                                          /* mask: who got that question */
     const struct message_row *answers[COMMIT_SITES_MAX + 1]; /* the first of each site to it */
     bool has_asked, has_decided, has_restarted;
-    bool has_refused;       /* its vote is no, which says all */
-    bool has_just_prepared; /* last of all that it needs, so its decision follows at once */
+    bool has_refused;                  /* its vote is no, which says all */
+    bool has_just_prepared;            /* last of all that it needs, so its decision follows at once */
+    const struct step_row *ordered_in; /* the latest step whose orders are told */
 
     /* Only site_at_write() fills these. */
     struct commit_message heard;    /* the message that has prompted the write */
@@ -38,14 +39,13 @@ static const char *sender_of(struct lesson_builder *builder, const struct site *
     return words_of_servers(builder, site_bit(site->heard.sender));
 }
 
-/* The mask of the sites that get a message of this type from the step that has made the observation. */
-static uint32_t told_by(const struct lesson_builder *builder, const struct observation_row *said,
-                        enum commit_message_type type)
+/* The mask of the sites that get a message of this type from the step that has made the row with this seq. */
+static uint32_t told_by(const struct lesson_builder *builder, uint64_t seq, enum commit_message_type type)
 {
     const struct record *record = builder->record;
-    const struct step_row *step = step_that_made(record, said->seq);
+    const struct step_row *step = step_that_made(record, seq);
     uint32_t sites = 0;
-    for (guint i = messages_until(record, said->seq);
+    for (guint i = messages_until(record, seq - 1);
          i < record->messages->len && step_has_seq(step, record_message_at(record, i)->seq); i++) {
         const struct message_row *row = record_message_at(record, i);
         struct commit_message message;
@@ -157,8 +157,8 @@ static void tell_prepared(struct lesson_builder *builder, struct site *site, con
 {
     const bool commits = said->type == OBSERVE_COMMIT_PRECOMMITTED;
     const char *goal = commits ? "commit" : "abort";
-    const uint32_t ordered = told_by(builder, said, commits ? COMMIT_PRECOMMIT : COMMIT_PREABORT);
-    const uint32_t acknowledged = told_by(builder, said, COMMIT_ACK);
+    const uint32_t ordered = told_by(builder, said->seq, commits ? COMMIT_PRECOMMIT : COMMIT_PREABORT);
+    const uint32_t acknowledged = told_by(builder, said->seq, COMMIT_ACK);
     const struct proposal step = step_of(said, WEIGHT_HIGH);
     const char *deed =
         ordered == 0 ? "prepares" : words_of(builder, "tells %s to prepare", words_of_servers(builder, ordered));
@@ -175,6 +175,7 @@ static void tell_prepared(struct lesson_builder *builder, struct site *site, con
                         : "The sites that answer cannot commit, but are a quorum for an abort",
                 deed, goal);
     }
+    site->ordered_in = step_that_made(builder->record, said->seq);
     site->has_just_prepared = ordered == 0 && acknowledged == 0;
 }
 
@@ -197,7 +198,7 @@ static void tell_recovered(struct lesson_builder *builder, struct site *site, co
     } else if (said->commit_recovered.site != 1 || state != COMMIT_WAIT) {
         site->has_asked = true;
         propose(builder, step_of(said, WEIGHT_HIGH),
-                WHO " find" S " a vote but no decision in " ITS " log, so " IT " ask" S " the others.");
+                WHO " find" S " no decision in " ITS " log, so " IT " ask" S " the others.");
     }
 }
 
@@ -263,6 +264,7 @@ static void take_observation(struct lesson_builder *builder, struct site *site, 
         tell_prepared(builder, &then, said);
     }
     site->has_just_prepared = then.has_just_prepared;
+    site->ordered_in = then.ordered_in;
     site->has_refused = then.has_refused;
     site->has_decided = then.has_decided;
 }
@@ -284,6 +286,13 @@ static void take_sent(struct lesson_builder *builder, struct site *site, const s
                 words_of_duration(builder, step_delay_ns(builder->record, timeout)));
     } else if (message->type == COMMIT_INQUIRE && !site->has_asked) {
         propose(builder, step, WHO " still " HAS " no decision, so " IT " ask" S " the others what they know.");
+    }
+    const bool is_order = message->type == COMMIT_PRECOMMIT || message->type == COMMIT_PREABORT;
+    if (is_order && !step_has_seq(site->ordered_in, row->seq)) { /* it has prepared in an earlier step */
+        site->ordered_in = step_that_made(builder->record, row->seq);
+        propose(builder, step, WHO " takes over. Going by the answers, it tells %s to prepare to %s.",
+                words_of_servers(builder, told_by(builder, row->seq, message->type)),
+                message->type == COMMIT_PRECOMMIT ? "commit" : "abort");
     }
     site->has_asked |= message->type == COMMIT_INQUIRE;
     site->question = *message;

@@ -35,7 +35,10 @@ bool catch_up_read(const struct record *record, guint index, struct catch_up *ca
         if (row->connection != first->connection || packet.type == PACKET_NEWLEADER) {
             break;
         }
-        if (packet.type == PACKET_PROPOSAL || packet.type == PACKET_INFORM) {
+        if (packet.type == 0 && choice.type != PACKET_SNAP) {
+            return false; /* Apache's server has written several packets at once. */
+        }
+        if (packet.type == PACKET_PROPOSAL || packet.type == PACKET_INFORM || packet.type == PACKET_INFORMANDACTIVATE) {
             catch_up->first_zxid = catch_up->count++ == 0 ? packet.zxid : catch_up->first_zxid;
             catch_up->last_zxid = packet.zxid;
             catch_up->arrived = row->delivered_seq != 0 ? row : catch_up->arrived;

@@ -28,6 +28,8 @@ static const char *words_of_node_fault(struct lesson_builder *builder, const str
         return WHO " wake" S " up, unaware of the pause";
     case FAULT_VOTE_NO:
         return WHO " cannot carry the transaction out";
+    case FAULT_WIPE_DISK:
+        return fault->is_end ? NULL : "The disk" AS("", "s") " of " WHO " " AS("is", "are") " wiped";
     case FAULT_DISK_STALL:
         return words_of(builder, "The disk" AS("", "s") " of " WHO " stall" S " for %s",
                         words_of_duration(builder, fault->value));
@@ -65,8 +67,12 @@ static const char *words_of_network_fault(struct lesson_builder *builder, const 
                         builder->order->scenario->plugins.program != NULL
                             ? ""
                             : ". On TCP, that breaks the connection, and later messages need a new one");
+    case FAULT_CLOG:
+        return words_of(builder, "The network holds back all messages from %s to %s", a, b);
+    case FAULT_UNCLOG:
+        return words_of(builder, "The network delivers the messages from %s to %s again", a, b);
     case FAULT_MOVE:
-        return words_of(builder, "%s is sent to %s", a, b);
+        return words_of(builder, "%s is made to move to %s", a, b);
     case FAULT_DELAY:
         return words_of(builder, "What is on its way from %s to %s is delayed by %s", a, b,
                         words_of_duration(builder, fault->value));

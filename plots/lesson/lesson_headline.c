@@ -5,6 +5,7 @@
 #include "checker/timeline/downtime.h"
 #include "plots/lesson/lesson_builder.h"
 #include "protocol/commit/commit.h"
+#include "protocol/wire/op.h"
 #include "sim/record/final_read.h"
 #include "sim/record/queries.h"
 
@@ -110,26 +111,35 @@ static const char *words_of_violation(struct lesson_builder *builder)
 
 /* ---- ZooKeeper ---- */
 
-/* The outage and its longest obstacle are those that `zksim run` reports.  It need not be a write that waits. */
+static bool has_waiting_write(const struct record *record, const struct outage *outage)
+{
+    EACH_OPERATION (call, record, ANY_KIND, ANY_NODE, up_to_ns(outage->until_ns - 1)) {
+        if ((opcode_is_update(call->opcode) || operation_is_users(call)) && call->returned_ns > outage->from_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The outage is the one of writes that `zksim run` reports.  A cause is named only if it accounts for most of it. */
 static const char *words_of_outage(struct lesson_builder *builder)
 {
     struct outage outage;
     if (!outage_within(builder->record, true, PERIOD_WHOLE, &outage) ||
-        !outage_is_noticed(builder->record, outage.until_ns - outage.from_ns)) {
+        !outage_is_noticed(builder->record, outage.until_ns - outage.from_ns) ||
+        !has_waiting_write(builder->record, &outage)) {
         return NULL;
     }
+    const int64_t length_ns = outage.until_ns - outage.from_ns;
     struct outage_causes *causes =
         outage_causes_between(builder->record, true, -1, (struct period){outage.from_ns, outage.until_ns});
-    const struct outage_phase *longest = NULL;
+    const char *words = words_of(builder, "No write succeeds for %s", words_of_duration(builder, length_ns));
     for (guint i = 0; i < causes->phases->len && !g_str_equal(causes->name, "unexplained"); i++) {
         const struct outage_phase *phase = &g_array_index(causes->phases, struct outage_phase, i);
-        longest = longest == NULL || phase->until_ns - phase->from_ns > longest->until_ns - longest->from_ns ? phase
-                                                                                                             : longest;
+        if (2 * (phase->until_ns - phase->from_ns) > length_ns) {
+            words = words_of(builder, "%s: %s", words, words_of_cause(builder, phase));
+        }
     }
-    const char *words = longest == NULL ? NULL
-                                        : words_of(builder, "No write succeeds for %s: %s",
-                                                   words_of_duration(builder, outage.until_ns - outage.from_ns),
-                                                   words_of_cause(builder, longest));
     outage_causes_free(causes);
     return words;
 }

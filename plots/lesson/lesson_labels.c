@@ -29,7 +29,7 @@ static void label_server(struct lesson_builder *builder, struct lesson_label *la
     const bool leads = status->state == PEER_LEADING;
     if (status->read_only) {
         set_role(label, "usual", "serves only reads", "only reads");
-    } else if (status->vote.candidate != 0) {
+    } else if (status->vote.candidate != 0 && !record_node_at(builder->record, label->node)->is_observer) {
         set_role_with_server(builder, label, status->vote.has_quorum ? "agreed" : "usual",
                              status->vote.has_quorum ? "quorum for" : "votes for", status->vote.candidate);
         if (status->vote.has_quorum) {
@@ -100,13 +100,13 @@ static struct lesson_label label_of(struct lesson_builder *builder, const struct
     case STATE_OTHER:
         break;
     case STATE_NOT_STARTED:
-        set_role(&label, "usual", "not started", "not up");
+        set_role(&label, "starting", "not started", "not up");
         break;
     case STATE_DOWN:
         set_role(&label, "down", "down", "down");
         break;
     case STATE_STARTING:
-        set_role(&label, "usual", "starts", "starts");
+        set_role(&label, "starting", "starts", "starts");
         break;
     case STATE_SERVER:
         label_server(builder, &label, &state->server);

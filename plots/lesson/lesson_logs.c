@@ -67,7 +67,7 @@ static guint tell_loss(struct lesson_builder *builder, const struct logs *logs, 
                              : count == 1 ? ", because it was never committed, and the new leader lacks it"
                                           : ", because they were never committed, and the new leader lacks them";
         propose(builder, (struct proposal){first->time_ns, UINT64_MAX - 1, node, WEIGHT_HIGH, .stays = true},
-                WHO " %s" S " %s%s from " ITS " log%s.", by_crash ? "lose" : "drop", shown,
+                WHO " %s" S " %s%s from " ITS " log%s.", by_leader || logs->zxids->len == 0 ? "drop" : "lose", shown,
                 count == 1 ? "" : words_of(builder, " and %u more", count - 1), reason);
     }
     return (guint)(change - first);

@@ -9,8 +9,9 @@
 #include "checker/subjects/lives.h"
 #include "plots/diagram/diagram.h"
 #include "plots/lesson/lesson_builder.h"
+#include "protocol/message.h"
 #include "protocol/wire/op.h"
-#include "sim/record/added_requests.h"
+#include "sim/clients/script.h"
 #include "sim/record/final_read.h"
 #include "sim/record/queries.h"
 #include "sim/record/steps.h"
@@ -62,25 +63,37 @@ static const char *words_of_request(const struct told_request *request)
 
 /* ---- repetitions ---- */
 
-static bool is_repeated_by(const struct record *record, const struct operation_row *call,
-                           const struct operation_row *next)
+/* Only a `retried` script repeats a request because it has had no answer. */
+static bool may_be_retried(const struct lesson_builder *builder, const struct operation_row *call)
 {
-    return call != NULL && next != NULL && !operation_is_answered(call) && call->returned_seq < next->invoked_seq &&
-           call->returned_ns != RECORD_NEVER && call->opcode == next->opcode && !operation_is_final_read(next) &&
-           bytes_equal(record_octets(record, call->path), record_octets(record, next->path)) &&
-           bytes_equal(record_octets(record, call->data), record_octets(record, next->data));
+    const struct script *script = script_of_client(builder, call->client);
+    return script != NULL && script->retried && !operation_is_final_read(call) &&
+           (builder->is_added == NULL || !builder->is_added[index_of_operation(builder->record, call)]);
 }
 
-static bool is_repeated(const struct record *record, const struct operation_row *call)
+static bool is_repeated_by(const struct lesson_builder *builder, const struct operation_row *call,
+                           const struct operation_row *next)
 {
-    return is_repeated_by(record, call, first_operation(record, ANY_KIND, call->client, after_seq(call->invoked_seq)));
+    const struct record *record = builder->record;
+    return next != NULL && !operation_is_answered(call) && call->returned_ns != RECORD_NEVER &&
+           call->returned_seq < next->invoked_seq && call->opcode == next->opcode &&
+           bytes_equal(record_octets(record, call->path), record_octets(record, next->path)) &&
+           bytes_equal(record_octets(record, call->data), record_octets(record, next->data)) &&
+           may_be_retried(builder, call) && may_be_retried(builder, next);
+}
+
+static bool is_repeated(const struct lesson_builder *builder, const struct operation_row *call)
+{
+    return is_repeated_by(builder, call,
+                          first_operation(builder->record, ANY_KIND, call->client, after_seq(call->invoked_seq)));
 }
 
 /* The latest attempt at the same request that has left the client, or NULL. */
-static const struct operation_row *attempt_before(const struct record *record, const struct operation_row *call)
+static const struct operation_row *attempt_before(const struct lesson_builder *builder,
+                                                  const struct operation_row *call)
 {
-    EACH_OPERATION_BACKWARDS (earlier, record, ANY_KIND, call->client, before_seq(call->invoked_seq)) {
-        if (!is_repeated_by(record, earlier, call)) {
+    EACH_OPERATION_BACKWARDS (earlier, builder->record, ANY_KIND, call->client, before_seq(call->invoked_seq)) {
+        if (!is_repeated_by(builder, earlier, call)) {
             return NULL;
         }
         if (earlier->outcome != OUTCOME_NOT_SENT) {
@@ -132,7 +145,7 @@ static void tell_call(const struct told_request *request)
                                   : request->weight == WEIGHT_ADDED ? WEIGHT_USUAL
                                                                     : WEIGHT_DETAIL,
                                   .look = STEP_PLAIN};
-    const struct operation_row *attempt = attempt_before(request->builder->record, call);
+    const struct operation_row *attempt = attempt_before(request->builder, call);
     if (attempt != NULL && call->outcome != OUTCOME_NOT_SENT) {
         tell_repetition(request, attempt);
     } else if (operation_is_users(call)) {
@@ -176,14 +189,16 @@ static void tell_acknowledgements(const struct told_request *request, const stru
     }
 }
 
-/* Apache's server sends from other threads, a little later. */
+/* A leader may have no follower left.  Apache's server sends from other threads, a little later. */
 static bool is_sent_to_followers(const struct record *record, const struct observation_row *proposed)
 {
     const struct step_row *step = step_that_made(record, proposed->seq);
     for (guint i = messages_until(record, step != NULL ? step->after_seq : proposed->seq);
          i < record->messages->len && record_message_at(record, i)->sent_ns < proposed->time_ns + SENDING_NS; i++) {
         const struct message_row *row = record_message_at(record, i);
-        if (row->from == proposed->node && row->channel == CHANNEL_QUORUM) {
+        if (row->from == proposed->node && row->channel == CHANNEL_QUORUM &&
+            channel_language(CHANNEL_QUORUM)->numbers(true, record_octets(record, row->octets)).zxid ==
+                proposed->proposed.zxid) {
             return true;
         }
     }
@@ -200,8 +215,7 @@ static void tell_transaction(const struct told_request *request, const struct ef
         propose(builder, step_of(effect->proposed, weight), "The leader " WHO " proposes %s to its followers%s.",
                 request->what, committed != NULL ? "" : ", and waits for a majority");
     } else {
-        propose(builder, step_of(effect->proposed, weight),
-                "The leader " WHO " adds %s to its log. No follower is connected to it.", request->what);
+        propose(builder, step_of(effect->proposed, weight), "The leader " WHO " adds %s to its log.", request->what);
     }
     if (weight > WEIGHT_DETAIL) {
         tell_acknowledgements(request, effect, is_usual ? WEIGHT_DETAIL : WEIGHT_USUAL);
@@ -263,8 +277,9 @@ static const char *words_of_staleness(const struct told_request *request)
                             words_of_write(builder, write));
         }
         if (write->client != read->client && is_under_way(builder, write, read)) {
-            return words_of(builder, " The write “%s” is still under way, so a read may see it or not.",
-                            words_of_write(builder, write));
+            return words_of(
+                builder, " The write “%s” %s, so the read may see it or not.", words_of_write(builder, write),
+                write->returned_ns > read->returned_ns ? "is still under way" : "was under way while the read waited");
         }
     }
     return "";
@@ -342,15 +357,15 @@ static void tell_failure(const struct told_request *request)
     const bool may_act = opcode_is_update(call->opcode) || operation_is_users(call);
     const char *outcome = "gets no answer to";
     if (call->outcome == OUTCOME_NOT_SENT) {
-        outcome = attempt_before(builder->record, call) != NULL ? "cannot repeat" : "cannot send";
-    } else if (may_act && call->outcome != OUTCOME_PENDING && !is_repeated(builder->record, call)) {
+        outcome = attempt_before(builder, call) != NULL ? "cannot repeat" : "cannot send";
+    } else if (may_act && call->outcome != OUTCOME_PENDING && !is_repeated(builder, call)) {
         outcome = "never learns what became of";
     }
     bool is_of_workload = step.weight < (operation_is_users(call) ? WEIGHT_ADDED : WEIGHT_HIGH);
     step.weight = MAX(step.weight, WEIGHT_HIGH);
     propose(builder, step, "%s %s %s: %s.%s%s", request->client, outcome, request->what, why,
             words_of_dependence(request), tie);
-    if (!builder->has_stale_read && !is_of_workload && !is_repeated(builder->record, call)) {
+    if (!builder->has_stale_read && !is_of_workload && !is_repeated(builder, call)) {
         builder->trouble = words_of(builder, "%s %s %s", request->client, outcome, request->what);
     }
     outage_causes_free(causes);
@@ -415,15 +430,16 @@ static void tell_request(struct told_request *request)
 /* ---- which requests ---- */
 
 /* An attempt that has not left its client tells nothing if another one follows. */
-static bool is_idle_attempt(const struct record *record, const struct operation_row *call)
+static bool is_idle_attempt(const struct lesson_builder *builder, const struct operation_row *call)
 {
-    return call->outcome == OUTCOME_NOT_SENT && is_repeated(record, call);
+    return call->outcome == OUTCOME_NOT_SENT && is_repeated(builder, call);
 }
 
 /* Of a workload's many writes, the first one after the last fault shows what that does.  If it is a repetition, so
  * does the attempt before it. */
-static void choose_after_fault(const struct record *record, enum weight *weights)
+static void choose_after_fault(const struct lesson_builder *builder, enum weight *weights)
 {
+    const struct record *record = builder->record;
     uint64_t after = 0;
     for (guint i = 0; i < record->faults->len; i++) {
         const struct fault_row *fault = record_fault_at(record, i);
@@ -431,9 +447,9 @@ static void choose_after_fault(const struct record *record, enum weight *weights
     }
     for (guint i = 0; i < record->operations->len; i++) {
         const struct operation_row *call = record_operation_at(record, i);
-        if (call->invoked_seq > after && !is_idle_attempt(record, call) &&
-            (call->opcode == OP_SET_DATA || operation_is_users(call) || attempt_before(record, call) != NULL)) {
-            const struct operation_row *attempt = attempt_before(record, call);
+        if (call->invoked_seq > after && !is_idle_attempt(builder, call) &&
+            (call->opcode == OP_SET_DATA || operation_is_users(call) || attempt_before(builder, call) != NULL)) {
+            const struct operation_row *attempt = attempt_before(builder, call);
             weights[i] = MAX(weights[i], WEIGHT_USUAL);
             if (attempt != NULL) {
                 enum weight *weight = &weights[index_of_operation(record, attempt)];
@@ -449,7 +465,7 @@ static enum weight *choose(const struct lesson_builder *builder)
 {
     const struct record *record = builder->record;
     enum weight *weights = g_malloc0_n(record->operations->len + 1, sizeof *weights);
-    g_autofree bool *is_added = added_requests(record);
+    const bool *is_added = builder->is_added;
     guint own = 0;
     for (guint i = 0; i < record->operations->len; i++) {
         own += (is_added == NULL || !is_added[i]) && !operation_is_final_read(record_operation_at(record, i));
@@ -473,7 +489,7 @@ static enum weight *choose(const struct lesson_builder *builder)
         }
     }
     if (builder->finding == NULL && is_added == NULL && !builder->has_recipes) {
-        choose_after_fault(record, weights);
+        choose_after_fault(builder, weights);
     }
     return weights;
 }
@@ -505,7 +521,7 @@ void tell_requests(struct lesson_builder *builder)
         if (weights[i] != WEIGHT_DETAIL && (count < REQUESTS_MAX || weights[i] == WEIGHT_ADDED) && is_request &&
             call->parent == 0 && !operation_is_final_read(call) &&
             call->invoked_ns <= builder->order->scenario->run_for_ns && !is_followed_by_create(record, i) &&
-            !is_idle_attempt(record, call)) {
+            !is_idle_attempt(builder, call)) {
             tell_request(&(struct told_request){builder, call, timeline, stale, .weight = weights[i]});
             count++;
         }

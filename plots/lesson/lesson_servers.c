@@ -9,8 +9,9 @@
 
 /* What the record has said of one server so far. */
 struct server_story {
-    const struct observation_row *first_vote, *vote; /* of its latest search for a leader */
-    const struct observation_row *role;              /* as what it serves, or NULL */
+    const struct observation_row *first_vote, *vote;   /* of its latest search for a leader */
+    const struct observation_row *told_vote, *elected; /* the latter ended that search */
+    const struct observation_row *role;                /* as what it serves, or NULL */
     bool is_looking;
     int64_t accepted_epoch;
 };
@@ -64,10 +65,12 @@ static void tell_first_vote(struct lesson_builder *builder, const struct observa
     }
 }
 
-static void tell_last_vote(struct lesson_builder *builder, const struct server_story *server)
+static void tell_last_vote(struct lesson_builder *builder, struct server_story *server)
 {
     const struct observation_row *own = server->first_vote, *last = server->vote;
-    if (last->looking.leader != own->looking.leader) {
+    if (last != server->told_vote && last->looking.leader != own->looking.leader &&
+        !record_node_at(builder->record, last->node)->is_observer) {
+        server->told_vote = last;
         propose(builder, detail_of(builder, last), WHO " change" S " " ITS " vote to %s%s.",
                 words_of_server(builder, last->looking.leader), reason_of_vote(builder, last, own));
     }
@@ -222,7 +225,7 @@ static void tell_synchronisation(const struct ensemble *ensemble, const struct o
                                                  words_of_entries(builder, &catch_up));
     }
     propose(builder, is_found ? step_of_catch_up(builder, said, &catch_up) : detail_of(builder, said),
-            WHO " find" S " the leader %s. " AS("Its", "Their") " last zxid is %s. The leader %s.",
+            WHO " find" S " the leader %s. " AS("Its", "Their") " last zxid was %s. The leader %s.",
             words_of_server(builder, said->sync_received.leader), words_of_zxid(builder, own), means);
 }
 
@@ -250,6 +253,20 @@ static const char *words_of_step_down(struct lesson_builder *builder, const stru
     }
 }
 
+/* The server has stepped down before it could serve. */
+static void tell_vain_election(struct lesson_builder *builder, const struct observation_row *said,
+                               const struct observation_row *elected)
+{
+    if (elected->elected.leader == record_node_at(builder->record, said->node)->server) {
+        propose(builder, detail_of(builder, said), WHO " was elected, but gives up before it serves (%s).",
+                step_down_reason_name((enum step_down_reason)said->stepped_down.reason));
+    } else {
+        propose(builder, detail_of(builder, said),
+                WHO " " HAS " taken %s for the leader, but cannot join it, so " IT " look" S " again.",
+                words_of_server(builder, elected->elected.leader));
+    }
+}
+
 void tell_servers(struct lesson_builder *builder)
 {
     const struct record *record = builder->record;
@@ -274,6 +291,10 @@ void tell_servers(struct lesson_builder *builder)
             server->is_looking = false;
         } else if (said->type == OBSERVE_ELECTED) {
             server->is_looking = false;
+            server->elected = said;
+            if (epochs > 0 && server->vote != NULL) {
+                tell_last_vote(builder, server);
+            }
             if (said->elected.leader == record_node_at(record, said->node)->server) {
                 tell_election(&ensemble, said);
             }
@@ -294,6 +315,8 @@ void tell_servers(struct lesson_builder *builder)
             propose(builder, staying(step_of(said, WEIGHT_HIGH)),
                     "%s, so " IT " stop" S " serving and look" S " for a leader.",
                     words_of_step_down(builder, said, server->role->type == OBSERVE_ESTABLISHED));
+        } else if (said->type == OBSERVE_STEPPED_DOWN && server->elected != NULL) {
+            tell_vain_election(builder, said, server->elected);
         }
     }
 }

@@ -145,15 +145,22 @@ const char *words_of_minority(struct lesson_builder *builder, const struct timel
                                  count == 1 ? "is" : "are", electorate->is_hierarchical ? "quorum" : "majority");
 }
 
+const struct script *script_of_client(const struct lesson_builder *builder, int32_t client)
+{
+    uint32_t number = 0;
+    for (int32_t node = 0; node <= client; node++) {
+        number += record_node_at(builder->record, node)->server == 0;
+    }
+    return script_of(builder->order->scenario->scripts, number);
+}
+
 const char *words_of_tie(struct lesson_builder *builder, int32_t client)
 {
-    const struct record *record = builder->record;
-    uint32_t servers = 0, number = 0;
-    for (int32_t node = 0; node < (int32_t)record->nodes->len; node++) {
-        servers += record_node_at(record, node)->is_server;
-        number += node <= client && record_node_at(record, node)->server == 0;
+    uint32_t servers = 0;
+    for (int32_t node = 0; node < (int32_t)builder->record->nodes->len; node++) {
+        servers += record_node_at(builder->record, node)->is_server;
     }
-    const struct script *script = script_of(builder->order->scenario->scripts, number);
+    const struct script *script = script_of_client(builder, client);
     if (script == NULL || script->server_count == 0 || 2 * script->server_count > servers) {
         return "";
     }

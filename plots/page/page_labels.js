@@ -86,6 +86,7 @@ function obstacleOf(node, time) {
  * @param {number} node @param {number} time @returns {string[]} wordings */
 function detailWordings(node, time) {
     const {detail} = labelAt(node, time);
+    if (labelAt(node, time).look === "starting") return []; /* it has not read its disk */
     return detail.length > 0 && lookAt(node, time) !== "paused" ? detail : ringOwn(node, time).slice(0, 1);
 }
 
@@ -99,9 +100,9 @@ function timerAt(node, time) {
         hasExpired && time >= until ? Infinity : due - from;
     const [timer] = running.sort((a, b) => rank(b) - rank(a));
     if (!timer || (lookAt(node, time) === "down" && timer[5] !== "session")) return null;
-    const [, from, due, , , name] = timer, part = Math.min((time - from) / (due - from), 1);
+    const [, from, due, , hasExpired, name] = timer, part = Math.min((time - from) / (due - from), 1);
     const length = roughly(Number((due - from).toPrecision(2)));
-    const words = name === "session" ? `session${part < 1 ? " timeout" : " is over"}`
+    const words = name === "session" ? `session${part < 1 || !hasExpired ? " timeout" : " is over"}`
         : part < 1 ? `${name} ${length}` : `${length} is over`;
     return {part, words};
 }
@@ -112,7 +113,8 @@ function nodeFacts(node, time) {
     const token = lesson.tokens.indexOf(belief(node, TOKEN, time)) + 1, {look, role, detail} = labelAt(node, time);
     const isUp = !["down", "paused"].includes(lookAt(node, time));
     const said = look !== null && isUp ? "" : ringRole(node, time, token > 0 ? String(token) : "");
-    return [said, isUp ? role[0] : "", detail[0], obstacleOf(node, time), ...ringOwn(node, time),
+    return [said, isUp ? role[0] : "", detail[0], obstacleOf(node, time),
+            ...look === "starting" ? [] : ringOwn(node, time),
             timerAt(node, time)?.words].filter(Boolean).join("; ") || roleWordings(node, time)[0] || "runs";
 }
 

@@ -254,12 +254,14 @@ function placeEnvelope(way, wanted, last, taken) {
         Math.abs(x - other.x) >= ENVELOPE * 0.7 || Math.abs(y - other.y) >= ENVELOPE * 0.55)) ?? along[0];
 }
 
+const delayFaults = rows.filter(({kind, label}) => kind === FAULT && label.startsWith("delay "));
+
 /** Why a message stands still.  One that waits for a connection or a retransmission gets no word.
  * @param {Row} row @param {number} time */
 function holdUpOf(row, time) {
     if (isBlocked(row.from, row.to, faultTime(time))) return " (cut off)";
-    const isDelayed = rows.some((one) => one.kind === FAULT && one.label.startsWith("delay")
-        && one.time >= row.time && one.time <= faultTime(time));
+    const isDelayed = delayFaults.some(({time: since, label}) => since >= row.time && since <= faultTime(time)
+        && label.split(" -> ").every((side, at) => side.split(" ").includes(nodes[at ? row.to : row.from].name)));
     return isDelayed ? " (delayed)" : "";
 }
 
@@ -350,10 +352,14 @@ const drawLabel = (words, {x, y, width, height}, arrow) => shape("g", {class: `r
 
 const stageCaption = element("p", {id: "caption"});
 
-/** The line under the picture names the messages that have no room for a label, or else the timeouts on the rims.
+/** The line under the picture names the messages that have no room for a label, or else the rule of an
+ * election, or else the timeouts on the rims.
  * @param {Arrow[]} unlabelled @param {number} time */
 function captionOf(unlabelled, time) {
     const isAboutMessages = unlabelled.length > 0;
+    if (!isAboutMessages && stageMembers.some((node) => /^(votes|quorum) for/.test(labelAt(node, time).role[0]))) {
+        return "A candidate wins by its epoch, then its zxid, then its id.";
+    }
     const facts = isAboutMessages ? unlabelled.map(({flight, words}) => ({node: flight.row.from, words}))
         : [...stageMembers, ...cornerClients].map((node) => ({node, words: timerAt(node, time)?.words}));
     const parts = [...new Set(facts.map(({words}) => words))].filter(Boolean).map((words) => {

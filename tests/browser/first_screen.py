@@ -46,7 +46,7 @@ def check_first_screen(browser, path, sentence, cause, harm):
                 continue
             words = seen(browser, selector, where)
             check(re.search(wanted, words, re.S), f"{where}: {selector} lacks '{wanted}':\n{words}")
-        if browser.count("#causes .first") > 0:
+        if browser.count("#causes") > 0 and "Cause:" in browser.text("#causes"):
             seen(browser, "#causes .first", where)
         tops = [browser.run(LOOK_AT, selector)[0]["top"] for selector in ("h1", "figure.slide", "#repeat")]
         check(tops == sorted(tops), f"{where}: the sentence, the picture and the command are at {tops}")

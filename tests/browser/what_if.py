@@ -281,9 +281,9 @@ def test_five_servers_keep_the_faults_of_a_lesson(browser):
 
 
 def node_says(browser, name):
-    return browser.run("return [...[...document.querySelectorAll('.ring-node')].find((one) => one.textContent"
-                       ".startsWith(arguments[0] + ':')).querySelectorAll('text')].slice(1).map((one) => one.textContent)",
-                       name)
+    return browser.run("""const node = [...document.querySelectorAll(".ring-node")]
+        .find((one) => one.textContent.startsWith(arguments[0] + ":"));
+        return [...node.querySelectorAll("text")].slice(1).map((one) => one.textContent)""", name)
 
 
 def test_the_picture_tells_without_the_sentences(browser):
@@ -302,7 +302,7 @@ def test_the_picture_tells_without_the_sentences(browser):
         check_step("finds the leader", ["DIFF: 1.4 (/x = 2)"])
         check(seen(browser, "td .is-proposed") == ["/x = 2"] * 3, "the log changes in that step")
         browser.visit(server.address + "dropped-write.html", PROJECTOR)
-        check_step("server-3 starts again", [], server_3=["starts", 'x = "1"'])
+        check_step("server-3 starts again", [], server_3=["starts"])
         check_step("server-3 finds the leader", ["TRUNC: drop after 1.3"])
         check(seen(browser, "td del") == ["/x = 2"], "the log changes in that step")
         browser.visit(server.address + "2pc-blocked.html", PROJECTOR)
@@ -316,7 +316,12 @@ def test_the_picture_tells_without_the_sentences(browser):
         step_to(browser, "The network cuts")
         check(browser.count(".ring-wall") == 2, "the cut is drawn")
         step_to(browser, "C and D get")
-        check([browser.count(f".ring-node.is-{look}") for look in ("precommitted", "preaborted")] == [2, 3], "two looks")
+        check([browser.count(f".is-{look}") for look in ("precommitted", "preaborted")] == [2, 3], "two looks")
+        browser.visit(server.address + "2pc-blocked.html", PROJECTOR)
+        step_to(browser, "asks all others")
+        click_words(browser, ".ring-message", "→ A")
+        act(browser, "#do-delay")
+        check(sorted(seen(browser, ".ring-label")) == ["can-commit", "can-commit (delayed)"], "one is delayed")
 
 
 def test_the_lesson_fits_its_window(browser):
@@ -326,7 +331,7 @@ def test_the_lesson_fits_its_window(browser):
             browser.visit(server.address + 'dropped-write.html?what-if={"edits":[{"kind":"servers","number":5}]}', size)
             browser.click("#show")
             check(browser.run("return logPanel.scrollHeight <= logPanel.clientHeight"), f"{size}: a log is hidden")
-            heights.append(browser.run("return document.querySelector('.is-member text').getBoundingClientRect().height"))
+            heights.append(browser.run("return ringDrawing.querySelector('text').getBoundingClientRect().height"))
         check(heights[0] > 1.4 * heights[2], heights)
 
 

@@ -136,6 +136,46 @@ def test_a_repeated_write_is_told():
     check("cannot send" not in story(lesson), story(lesson))
 
 
+def test_an_equal_request_is_no_repetition(folder):
+    lesson = told(folder, "clients 1\nscript client 1 at 1,2: create /x 1, at 3s set /x 2, at 8s set /x 2\n"
+                          "at 3.0007s crash server 1\nrun for 10s\n")
+    check("never learns" in story(lesson) and "repeat" not in story(lesson), story(lesson))
+
+
+def test_a_wiped_disk_loses_its_log_at_once(folder):
+    lesson = told(folder, "clients 1\nscript client 1 at 2: create /x 1, at 3s set /x 2\nat 3.5s crash server 3 for 6s\n"
+                          "at 3.6s wipe-disk server 2 for 1s\nrun for 13s\n")
+    in_order(lesson, "server-3 crashes", "server-2 crashes", "is wiped", "server-2 loses /x = ", "server-2 starts again")
+
+
+def test_an_election_that_fails_is_told(folder):
+    lesson = told(folder, "set tickTime 200ms\nclients 1\nscript client 1: create /x 1, at 3.1s set /x 2\n"
+                          "at 3s one-way followers -> leader for 4s\nrun for 14s\n")
+    in_order(lesson, "server-3 votes for itself", "vote to server-3", "taken server-3 for the leader, but cannot join")
+
+
+def test_a_prepared_site_that_takes_over_is_told(folder):
+    lesson = told(folder, "atomic-commit 3pc coordinator=TM participants=A,B,C\nwhen A receives precommit kill TM\n"
+                          "when TM sends precommit to A partition TM | B C for 1s\nrun for 14s\n")
+    in_order(lesson, "A takes over", "tells B and C to prepare to commit", "the message that A has sent")
+
+
+def test_a_headline_is_about_writes_only_if_one_waits(folder):
+    lesson = told(folder, "set tickTime 200ms\nclients 1\nscript client 1 at 1: create /x 1, at 12s get /x\n"
+                          "at 3s pause client 1 for 8s\nrun for 15s\n")
+    check("No write" not in lesson["headline"], lesson["headline"])
+    lesson = told(folder, "clients 1\nscript client 1 at 1: create /x 1, at 3s set /x 2, at 7s get /x\n"
+                          "at 3000.9ms kill servers for 1s\nrun for 10s\n")
+    check("does not show why" not in lesson["headline"], lesson["headline"])
+
+
+def test_timeouts_end_with_their_process():
+    with serving() as server:
+        lesson = server.lesson(name="recovered-write.html")
+    check(not [run for run in lesson["timers"] if run[1] < 3050000 < run[3] and (run[0] == 2 or run[5] == "session")],
+          lesson["timers"])
+
+
 def test_a_saved_run_of_chaos_has_the_same_digest(folder):
     options = ("--seed", "30", "--flaw", "zk-4712")
     with serving("chaos", *options) as server:
@@ -376,8 +416,8 @@ CLAIMS = {
     rf"({NODE}),? [^.]*stops leading": all_say("resigned"),
     rf"^({NODES}) votes? yes": all_say("voted", 1),
     rf"^({NODES}) votes? no": all_say("voted", 0),
-    rf"^({NODES}) .*prepares? to commit": all_say("precommitted"),
-    rf"^({NODES}) .*prepares? to abort": all_say("preaborted"),
+    rf"^({NODES}) (?!.*Going by).*prepares? to commit": all_say("precommitted"),
+    rf"^({NODES}) (?!.*Going by).*prepares? to abort": all_say("preaborted"),
     rf"^({NODES}) \w+ blocked": all_say("blocked"),
     rf"^({NODES}) ha[^.]*\. (?:(No) site that|\w+ \w+ prepared, and)": is_prepared,
     rf"^({NODES}) drops? .* log.*the new leader lacks": lambda past, nodes: all(
@@ -396,12 +436,16 @@ CLAIMS = {
             for node in each(nodes)),
     rf"({NODES}) changes? \w+ vote to ({NODE})": lambda past, nodes, leader: all(
         past.said(node, "looking")[-1][2] == number(leader) for node in each(nodes)),
+    rf"^({NODES}) ha\w+ taken ({NODE}) for the leader": lambda past, nodes, leader: all(
+        past.said(node, "stepped-down") and past.said(node, "elected", 0)[-1][2] == number(leader)
+        for node in each(nodes)),
     rf"({NODES}) ha\w+ accepted the new epoch, (\d+), and ({NODE}) begins": lambda past, nodes, epoch, leader: (
         past.said(leader, "established")[-1][1] == int(epoch)
         and all(past.said(node, "epoch-accepted", 0)[-1][1] == int(epoch) for node in each(nodes))),
     rf"({NODE}) has not noticed, and still believes that it leads": lambda past, node: (
         past.state(node) == "restart" and not past.said(node, "looking", past.said(node, "established", 0)[-1][0])),
-    rf"({NODES}) finds? the leader ({NODE})\. \w+ last zxid is (\d+\.\d+)\. The leader .*(SNAP|TRUNC|DIFF)": is_synchronised,
+    rf"({NODES}) finds? the leader ({NODE})\. \w+ last zxid was (\d+\.\d+)\. The leader .*(SNAP|TRUNC|DIFF)":
+        is_synchronised,
     rf"^({NODES}) \w+ dropped by ({NODE})": lambda past, nodes, leader: all(
         number(node) in [row[1] for row in past.said(leader, "learner-dropped", 0)] for node in each(nodes)),
     rf"({NODES}) [^.]*, so \w+ stops? serving": lambda past, nodes: all(
@@ -438,9 +482,11 @@ def untold_events(past, lesson):
                         "ON s.session = o.value0 WHERE observation = 'session-expired'")
     events += past.rows("SELECT time_ms * 1e6, node, 'drop' FROM v_observations WHERE observation = 'sync-received' "
                         "AND value1 = (SELECT code FROM packet_types WHERE name = 'TRUNC')")
+    numbers = {name: at for at, (name,) in enumerate(past.rows("SELECT name FROM nodes ORDER BY id"))}
     return [event for event in events if not any(
         -2000 < step["time"] * 1000 - event[0] < 4 * AT_ONCE_NS
-        and event[1] in step["text"] and event[2] in step["text"]
+        and event[2] in step["text"]
+        and (event[1] in step["text"] or " others" in step["text"] and numbers[event[1]] in step["nodes"])
         for step in lesson["steps"])]
 
 

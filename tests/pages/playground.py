@@ -152,6 +152,7 @@ def test_the_first_screen_runs_and_takes_clicks(browser):
         with in_frame(browser):
             check(browser.run("return player.isPlaying") and browser.count(".ring-node.is-down") == 1, "it goes on")
             prefer(browser)
+            browser.run("goToStep(0)")
             step_to(browser, "new leader")
             # The moment of the click decides how much there is to say about a server.
             browser.run("const facts = nodeFacts; nodeFacts = (...all) => facts(...all) + '; more'.repeat(20)")

@@ -96,7 +96,8 @@ def differing_labels(lesson, names, folder, since, counts):
             said = (*(words[0] if words else None for words in (role, detail)), "p" in flags, "b" in flags,
                     reached < stalled and role[:1] != ["down"])
             counts["labels"] += 1
-            if said != state_of(text):
+            if said != state_of(text) or any(words and re.findall(r"\d+", words[1]) not in ([], re.findall(
+                    r"\d+", words[0])) for words in (role, detail)):
                 yield f"at {time} us, {name} has the label {said}, but the state {text}"
 
 
@@ -151,8 +152,8 @@ class Traffic:
     def __init__(self, messages, step, lesson, names):
         self.all, self.begin, self.end = messages, step["from"] * 1000, step["time"] * 1000 + 999
         earlier = [label for label in lesson["labels"] if label[0] <= step["time"]]
-        self.were_down = {names[label[1]] for label in earlier if label[2] == "down"}
         self.roles = {names[label[1]]: label[3][:1] for label in earlier}
+        self.down = {name for name, role in self.roles.items() if role == ["down"]}
 
     def receivers(self, sender, *names, slack=0):
         return {one.receiver for one in self.all if one.sender == sender and (not names or one.name in names)
@@ -164,7 +165,7 @@ class Traffic:
 
     def asks_all(self, senders, name):
         """A history has no row for what is written to a connection whose other end has crashed."""
-        return all(self.receivers(one, name) | self.were_down | {one} == {"coordinator", *"ABCD"}
+        return all(self.receivers(one, name) | self.down | {one} == {"coordinator", *"ABCD"}
                    for one in each(senders))
 
     def catches_up(self, learners, leader, method, entries):
@@ -175,7 +176,7 @@ class Traffic:
         return all(map(is_so, each(learners)))
 
 
-SPEAKS = re.compile(r"\b(sends?|tells?|(?<!is )sent|told|asks?|acknowledges?|proposes|repeats?)\b")
+SPEAKS = re.compile(r"\b(sends?|tells?|sent|told|asks?|acknowledges?|proposes|repeats?)\b")
 SILENT = re.compile("cannot send|cannot repeat|does not ask|without asking|cannot have told|another site asks"
                     "|repeats? that request as soon as|A flaw was built in.*")
 CLAIMS = {
@@ -199,7 +200,7 @@ CLAIMS = {
         Traffic.catches_up,
     rf"^({NODE}) asks all others whether": lambda sent, site: sent.asks_all(site, "can-commit"),
     rf"^({NODES}) .*, so \w+ asks? the others": lambda sent, sites: sent.asks_all(sites, "inquire"),
-    rf"^({NODE}) .*, so it tells ({NODES}) to prepare to (\w+)": lambda sent, site, others, goal: (
+    rf"^({NODE}) .* it tells ({NODES}) to prepare to (\w+)": lambda sent, site, others, goal: (
         sent.receivers(site, "pre" + goal) == set(each(others))),
     rf"^({NODES}) gets? the message that ({NODES}) ha\w+ sent: prepare to (\w+)": lambda sent, sites, others, goal: all(
         sent.has_got(one, other, "pre" + goal) and other in sent.receivers(one, "ack")

@@ -1,5 +1,6 @@
 #include "checker/drivers/debug/edits.h"
 
+#include "checker/guarantee.h"
 #include "protocol/tree/path.h"
 #include "sim/base/text/json_read.h"
 #include "sim/base/text/printable.h"
@@ -295,7 +296,8 @@ static void remove_text(const struct editor *editor, const char *text)
     }
 }
 
-/* A violation or an event that the scenario expects is one that its faults bring about. */
+/* Without its faults, a scenario is expected to keep the guarantees that they broke, and no events are expected.  Some
+ * guarantees are checked only if a line names them. */
 static void remove_all(struct editor *editor)
 {
     const GArray *left = editor->edited->removable;
@@ -306,7 +308,11 @@ static void remove_all(struct editor *editor)
     }
     for (guint i = 0; has_own && i < editor->expectations->len; i++) {
         const struct expectation *expectation = &g_array_index(editor->expectations, struct expectation, i);
-        if (expectation->kind == EXPECT_VIOLATED || expectation->kind == EXPECT_OBSERVED) {
+        enum guarantee_id id;
+        if (expectation->kind == EXPECT_VIOLATED && guarantee_find(expectation->name, &id)) {
+            g_autofree char *line = g_strconcat("expect   ", expectation->name, NULL);
+            editor_replace(editor->lines, expectation->line, line);
+        } else if (expectation->kind == EXPECT_VIOLATED || expectation->kind == EXPECT_OBSERVED) {
             editor_comment_out(editor->lines, expectation->line);
         }
     }

@@ -5,13 +5,14 @@
 #include "sim/record/record.h"
 #include "sim/run/simulation.h"
 
-#define CHANGES_MAX 30000U
+#define CHANGES_MAX 15000U /* of clients, and as many of the other nodes */
 
 struct node_states {
     struct timers *timers;
-    GArray *changes;      /* struct node_state */
-    GArray *latest;       /* the same, by node */
-    struct node_set lost; /* the clients whose latest connection has no other end */
+    GArray *changes;             /* struct node_state */
+    GArray *latest;              /* the same, by node */
+    struct node_set lost;        /* the clients whose latest connection has no other end */
+    guint of_clients, of_others; /* changes */
     uint32_t stepped;
     guint faults; /* that the record had at the last look */
 };
@@ -84,11 +85,12 @@ static void ask(const struct node_states *states, const struct world *world, uin
     }
 }
 
-static void look_at(const struct node_states *states, const struct world *world, uint32_t index, bool is_of_fault)
+static void look_at(struct node_states *states, const struct world *world, uint32_t index, bool is_of_fault)
 {
     struct node_state *latest = &g_array_index(states->latest, struct node_state, index), now;
     memset(&now, 0, sizeof now);
-    if (states->changes->len < CHANGES_MAX) {
+    guint *count = world->nodes[index].kind == NODE_CLIENT ? &states->of_clients : &states->of_others;
+    if (*count < CHANGES_MAX) {
         ask(states, world, index, &now);
     }
     if (memcmp(latest, &now, sizeof now) != 0) {
@@ -97,6 +99,7 @@ static void look_at(const struct node_states *states, const struct world *world,
         now.node = (int32_t)index;
         now.is_of_fault = is_of_fault;
         g_array_append_val(states->changes, now);
+        ++*count;
     }
 }
 
@@ -134,12 +137,16 @@ static void look_around(void *self, const struct world *world)
             node_set_remove(&states->lost, states->stepped);
         }
         look_at(states, world, states->stepped, false);
+        timers_look_at(states->timers, world, states->stepped);
     }
     if (asks_all || (has_stepped && has_output(world, OUTPUT_CLOSE))) {
         find_lost_connections(states, world, !has_stepped);
     }
     for (uint32_t node = 0; asks_all && node < world->node_count; node++) {
         look_at(states, world, node, !has_stepped);
+        if (world->nodes[node].life != LIFE_UP) {
+            timers_look_at(states->timers, world, node);
+        }
     }
     states->faults = world->record->faults->len;
     states->stepped = NODE_NONE;
@@ -148,7 +155,7 @@ static void look_around(void *self, const struct world *world)
 static void note_event(void *self, struct world *world, const struct world_event *event)
 {
     struct node_states *states = self;
-    timers_gate(states->timers, world, event);
+    timers_expect(states->timers, world, event);
     states->stepped = event == NULL ? NODE_NONE : event->node;
 }
 

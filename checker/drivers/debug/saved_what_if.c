@@ -4,7 +4,8 @@
 #include "sim/syntax/data_comments.h"
 #include "sim/syntax/scenario_editor.h"
 
-/* What a scenario expects of its own seeds is not expected of others, so their line stays in that case. */
+/* What a scenario expects of its own seeds is not expected of others, so the line `seeds` stays if the run has
+ * another seed. */
 char *saved_what_if(const struct scenario *scenario, const struct record *record, const char *title,
                     const char *command)
 {

@@ -11,8 +11,6 @@ struct armed {
 struct timers {
     GPtrArray *armed; /* by node: an array of struct armed */
     GArray *runs;
-    uint32_t stepped; /* the node of the last event, or NODE_NONE */
-    instant_ns stepped_at;
 };
 
 /* Returns how many percent of its length a timeout must have run to be of interest, or -1 if it never is.  A client
@@ -38,7 +36,7 @@ struct timers *timers_new(void)
 {
     struct timers *timers = g_new(struct timers, 1);
     *timers = (struct timers){g_ptr_array_new_with_free_func((GDestroyNotify)g_array_unref),
-                              g_array_new(FALSE, FALSE, sizeof(struct timer_run)), NODE_NONE, 0};
+                              g_array_new(FALSE, FALSE, sizeof(struct timer_run))};
     return timers;
 }
 
@@ -73,10 +71,10 @@ static void end_run(const struct timers *timers, GArray *armed, guint index, ins
     g_array_remove_index(armed, index);
 }
 
-static void look_at_stepped(const struct timers *timers, const struct world *world)
+void timers_look_at(const struct timers *timers, const struct world *world, uint32_t index)
 {
-    const struct world_node *node = &world->nodes[timers->stepped];
-    GArray *armed = armed_of(timers, timers->stepped);
+    const struct world_node *node = &world->nodes[index];
+    GArray *armed = armed_of(timers, index);
     struct deadline deadlines[DEADLINES_MAX];
     size_t count = node->node == NULL ? 0 : node_deadlines(node->node, deadlines, DEADLINES_MAX);
     count = MIN(count, DEADLINES_MAX);
@@ -88,35 +86,27 @@ static void look_at_stepped(const struct timers *timers, const struct world *wor
         if (k < count) {
             deadlines[k].timer = TIMER_NONE;
         } else {
-            end_run(timers, armed, i, timers->stepped_at, false);
+            end_run(timers, armed, i, world->now, false);
         }
     }
     for (const struct deadline *new = deadlines; new < deadlines + count; new ++) {
         instant_ns due = clock_when(&node->clock, new->at);
         const struct armed fresh = {
-            {(int32_t)timers->stepped, new->timer, new->subject, (int64_t)timers->stepped_at, .due_ns = (int64_t)due},
-            new->at};
+            {(int32_t)index, new->timer, new->subject, (int64_t)world->now, .due_ns = (int64_t)due}, new->at};
         g_array_append_vals(armed, &fresh, least_percent(new->timer) >= 0 && due < (instant_ns)INT64_MAX);
     }
 }
 
-void timers_gate(void *self, struct world *world, const struct world_event *event)
+void timers_expect(const struct timers *timers, const struct world *world, const struct world_event *event)
 {
-    struct timers *timers = self;
     if (event == NULL) {
         for (guint node = 0; node < timers->armed->len; node++) {
             for (GArray *armed = timers->armed->pdata[node]; armed->len > 0;) {
                 end_run(timers, armed, 0, world->now, false);
             }
         }
-        timers->stepped = NODE_NONE;
         return;
     }
-    if (timers->stepped != NODE_NONE) {
-        look_at_stepped(timers, world);
-    }
-    timers->stepped = event->node;
-    timers->stepped_at = world->now;
     GArray *armed = event->kind == EVENT_DEADLINE ? armed_of(timers, event->node) : NULL;
     for (guint i = 0; armed != NULL && i < armed->len; i++) {
         if (is_same(&g_array_index(armed, struct armed, i), &event->deadline)) {

@@ -1,6 +1,6 @@
 /* timers.h -- The timeouts that ran during one run, as its nodes had armed them.
  *
- * A record has only the timeouts that expired.  A gate therefore asks each node for its deadlines after
+ * A record has only the timeouts that expired.  So each node is asked for its deadlines after
  * each of its steps.  Timeouts that pings and traffic restart early are left out.
  */
 #ifndef CHECKER_DRIVERS_DEBUG_TIMERS_H
@@ -21,8 +21,11 @@ struct timer_run {
 struct timers *timers_new(void);
 void timers_free(struct timers *timers);
 
-/* `self` is the result of timers_new(). */
-world_gate timers_gate;
+/* Before an event, and with NULL at the end of the run. */
+void timers_expect(const struct timers *timers, const struct world *world, const struct world_event *event);
+
+/* After a step of the node, or a fault that may have ended its process. */
+void timers_look_at(const struct timers *timers, const struct world *world, uint32_t index);
 
 /* After the run: struct timer_run, in the order in which they ended. */
 const GArray *timers_runs(const struct timers *timers);

@@ -379,5 +379,9 @@ void logs_take_fault(struct logs *logs, const struct fault_row *fault)
                   is_power_loss               ? "loses power"
                   : fault->kind == FAULT_EXIT ? "exits"
                                               : "crashes");
+    } else if (fault->node >= 0 && logs->nodes[fault->node].has_log && fault->kind == FAULT_WIPE_DISK &&
+               !fault->is_end) {
+        logs_cut(logs, fault->node, 0);
+        logs_explain(logs, fault->node, "has its disk wiped");
     }
 }
