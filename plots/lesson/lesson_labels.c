@@ -30,7 +30,7 @@ static void label_server(struct lesson_builder *builder, struct lesson_label *la
     if (status->read_only) {
         set_role(label, "usual", "serves only reads", "only reads");
     } else if (status->vote.candidate != 0 && !record_node_at(builder->record, label->node)->is_observer) {
-        set_role_with_server(builder, label, status->vote.has_quorum ? "agreed" : "usual",
+        set_role_with_server(builder, label, status->vote.has_quorum ? "quorum" : "voting",
                              status->vote.has_quorum ? "quorum for" : "votes for", status->vote.candidate);
         if (status->vote.has_quorum) {
             label->role.brief =

@@ -357,7 +357,7 @@ const stageCaption = element("p", {id: "caption"});
  * @param {Arrow[]} unlabelled @param {number} time */
 function captionOf(unlabelled, time) {
     const isAboutMessages = unlabelled.length > 0;
-    if (!isAboutMessages && stageMembers.some((node) => /^(votes|quorum) for/.test(labelAt(node, time).role[0]))) {
+    if (!isAboutMessages && stageMembers.some((node) => ["voting", "quorum"].includes(lookAt(node, time)))) {
         return "A candidate wins by its epoch, then its zxid, then its id.";
     }
     const facts = isAboutMessages ? unlabelled.map(({flight, words}) => ({node: flight.row.from, words}))

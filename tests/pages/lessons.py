@@ -143,9 +143,9 @@ def test_an_equal_request_is_no_repetition(folder):
 
 
 def test_a_wiped_disk_loses_its_log_at_once(folder):
-    lesson = told(folder, "clients 1\nscript client 1 at 2: create /x 1, at 3s set /x 2\nat 3.5s crash server 3 for 6s\n"
-                          "at 3.6s wipe-disk server 2 for 1s\nrun for 13s\n")
-    in_order(lesson, "server-3 crashes", "server-2 crashes", "is wiped", "server-2 loses /x = ", "server-2 starts again")
+    lesson = told(folder, "clients 1\nscript client 1 at 2: create /x 1, at 3s set /x 2\n"
+                          "at 3.5s crash server 3 for 6s\nat 3.6s wipe-disk server 2 for 1s\nrun for 13s\n")
+    in_order(lesson, "server-3 crashes", "server-2 crashes", "is wiped", "server-2 loses /x = ", "starts again")
 
 
 def test_an_election_that_fails_is_told(folder):
