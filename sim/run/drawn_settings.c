@@ -25,8 +25,8 @@ static void collect_settings(const struct scenario *scenario, const struct setti
     *settings = scenario->settings;
     apache_servers_overrule(scenario, overruling, settings);
     settings_overrule(settings, overruling);
-    settings->given[SETTING_NETWORK] |=
-        scenario->datacenters.count > 0; /* chaos would draw one on top of their latencies */
+    /* Chaos would draw a network on top of these latencies. */
+    settings->given[SETTING_NETWORK] |= scenario->datacenters.count > 0 || settings->given[SETTING_LATENCY];
     if (scenario_is_mixed(scenario) && !settings->given[SETTING_OBSERVERS]) {
         settings->given[SETTING_OBSERVERS] = true; /* none: chaos would draw some */
         settings->value[SETTING_OBSERVERS] = 0;
@@ -115,7 +115,7 @@ static void describe_datacenters(const struct scenario_datacenters *datacenters,
         given->servers_least = MAX(given->servers_least, has_server ? i : 0);
         given->clients_least = MAX(given->clients_least, datacenters->of_client[i] != 0 ? i : 0);
     }
-    if (scenario_datacenters_farthest(datacenters) >= FAR_NS) {
+    if (scenario_datacenters_farthest(datacenters) + (duration_ns)given->settings.value[SETTING_LATENCY] >= FAR_NS) {
         settings_set(&given->settings, SETTING_NETWORK, "wan");
     }
 }
@@ -226,7 +226,7 @@ bool drawn_settings_matter(const struct scenario *scenario, enum setting setting
     static const enum setting of_the_world[] = {
         SETTING_NETWORK,    SETTING_DISK,       SETTING_BOOT_TIME,   SETTING_SUPERVISOR, SETTING_CONNECT_TIMEOUT,
         SETTING_FSYNC,      SETTING_WRITE_BACK, SETTING_TCP_BACKOFF, SETTING_TCP_PIECES, SETTING_END_WHEN_SETTLED,
-        SETTING_RARE_PATHS, SETTING_DROP_PAGES,
+        SETTING_RARE_PATHS, SETTING_DROP_PAGES, SETTING_LATENCY,
     };
     bool matters = has_zookeeper(scenario) || setting_is_of_datagrams(setting);
     for (size_t i = 0; i < ARRAY_LENGTH(of_the_world); i++) {

@@ -345,6 +345,7 @@ static void configure_clockwork(const struct ensemble *ensemble, struct clockwor
     const struct settings *settings = &ensemble->settings;
     clockwork_config_default(config);
     config->line = network_preset_at((size_t)settings->value[SETTING_NETWORK])->line;
+    config->line.latency.least_ns += (uint32_t)settings->value[SETTING_LATENCY];
     config->distances = ensemble->distances;
     config->real_steps = ensemble->world->live;
     if (config->real_steps) {

@@ -97,6 +97,7 @@ static const struct rewriting rewritings[] = {
     {"^expect (.+) (?:after|since) ", .replacement = "expect \\1 from "},
     {"^expect (.+) (?:before|within|by) ", .replacement = "expect \\1 until "},
     {"^expect (.+) between (\\S+) and ", .replacement = "expect \\1 from \\2 until "},
+    {"^(?:network|latency) (?=\\d\\S*$)", .replacement = "set latency "},
     {"^expect no sessions? (?:expire[sd]?|lost)", .replacement = "expect sessions-lost = 0"},
     {"^expect sessions? (?:expire[sd]?|lost)", .replacement = "expect sessions-lost > 0"},
     {"^expect (?:downtime|outage|unavailability) ", .replacement = "expect write-outage "},

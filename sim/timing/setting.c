@@ -29,6 +29,8 @@ static const struct setting_info infos[SETTING_COUNT] = {
     [SETTING_CLIENTS] = {"clients", "number of clients, each with its own application",
                          NUMBER(QUANTITY_COUNT, 0, 10000, 3)},
     [SETTING_NETWORK] = {"network", "the latency between any two nodes", SETTING_IS_NETWORK, QUANTITY_COUNT, 0, 0, -1},
+    [SETTING_LATENCY] = {"latency", "one-way latency of every link; it adds to that of `network`",
+                         NUMBER(QUANTITY_DURATION, 0, 3 * SECOND, 0)},
     [SETTING_DISK] = {"disk", "the latency of every server's disk", SETTING_IS_DISK, QUANTITY_COUNT, 0, 0, 0},
     [SETTING_TICK_TIME] = {"tickTime", "length of a tick, ZooKeeper's basic unit of time",
                            NUMBER(QUANTITY_DURATION, MS, INT32_MAX / 20 * MS, 2 * SECOND)},

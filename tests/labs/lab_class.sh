@@ -34,11 +34,11 @@ expect 1 'Not graded: 1 of 4' grade class --lab 12-echo --output marks --seed 47
 mv out printed
 expect 0 '     0  grades (lab 12)' sed '/^Not graded/q' printed
 expect 0 'nobody: could not be checked' sed '1,/^Not graded/d' printed
-expect 0 '"student","points","most","note","lab","lab 12: calm","lab 12: again","reason"' cat marks/grades.csv
-expect 0 '"anna",3,3,"",12,1,2,""' row marks anna
+expect 0 '"student","points","most","note","lab","lab 12: calm","lab 12: again","reason","name","id"' cat marks/grades.csv
+expect 0 '"anna",3,3,"",12,1,2,"","anna",' row marks anna
 expect 0 "\"'=sum\",0,3,\"\",12,0,0,\"calm: A request" cat marks/grades.csv
 expect 0 '"grades",0,3,"A file does not load: echo.c does not compile.",12,0,0,"calm: echo.c does not compile"' row marks grades
-expect 0 '"nobody",0,0,"not checked: It has no echo.c;' row marks nobody
+expect 0 '"nobody",,,"not checked: It has no echo.c;' row marks nobody
 says grades 'does not compile'
 says '=sum' 'Again: what happened with seed 4711'
 says '=sum' "=sum.again.html shows why 'Again' earns no points"
@@ -62,7 +62,7 @@ rm -r class/anna
 put class/=sum/echo.c "$right"
 put marks/mine.txt mine
 expect 1 '"student": "nobody", "points": 0, "most": 0, "checked": false' grade class --lab 12-echo --output marks --format json
-expect 0 '<=sum.txt grades.again.html grades.csv grades.html grades.txt grading.json mine.txt nobody.txt>' echo "<$(find marks -type f -printf '%f\n' | LC_ALL=C sort | paste -sd ' ')>"
+expect 0 '<=sum.txt grades.csv grades.html grades.txt grading.json mine.txt nobody.txt>' echo "<$(find marks -type f -printf '%f\n' | LC_ALL=C sort | paste -sd ' ')>"
 rm -r class/=sum
 cp -r 12-echo mine
 for _ in first second; do
@@ -102,6 +102,11 @@ pack export.zip export
 LC_ALL=C sed -i 's/MXller/M\x81ller/g' export.zip
 expect 0 'Canvas marked it as late.' grade export.zip --lab 12-echo --output marks
 expect 0 7 grep -c . marks/grades.csv
+expect 0 ',"Zoë Li",2' row marks "Zoë Li_2$moodle"
+expect 0 ',"leeann",3' row marks leeann_3
+expect 0 '"Identifier","Full name","Grade","Last modified (grade)"' cat marks/moodle.csv
+expect 0 '"Participant 2","Zoë Li",0,"-"' cat marks/moodle.csv
+expect 0 4 grep -c . marks/moodle.csv
 says "Zoë Li_1$moodle" 'from Echo.C'
 says "Zoë Li_2$moodle" 'echo.c.txt is read as echo.c.'
 says leeann_3 'from leeann_LATE_3_31_mine-1.h'

@@ -166,7 +166,18 @@ fi
 expect 1 '"points": 3' "$zksim" lab check work --lab copy --format json
 mv out all.json
 expect 0 'A read missed a write.' told caught why
-expect 0 'ran its fallback, which found nothing in 2 runs' cat all.json
+expect_status 1 grep -E 'For the author|ran its fallback' all.json
+cp -r work copy/solution
+expect 1 'ran its fallback, which found nothing in 2 runs' "$zksim" lab check copy/solution --lab copy
+expect 0 'Incomplete: unhit.scn' "$zksim" lab check copy/solution --lab copy --test cleared
+expect_status 0 "$zksim" lab check work --lab copy --test cleared
+mv out student.txt
+expect_status 1 grep -E 'Incomplete|author' student.txt
+expect 1 'fails with seed 70' "$zksim" lab check work --lab copy --test caught --seeds 70..74
+expect 0 'found nothing in 5 runs' "$zksim" lab check copy/solution --lab copy --test cleared --seeds 70..74
+expect 2 'in place of --seed' "$zksim" lab check work --lab copy --seeds 1..5 --seed 3
+cp -r copy other && sed -i 's/^file=box.c/file=box.js/' other/lab.ini && mv other/start/box.{c,js}
+expect 2 'cannot grade box.js; write the lab in C, C++ or Python' "$zksim" lab start --lab other begun
 expect 2 "--with 'memry': the further parts are: memory" "$zksim" lab check work --lab copy --with memry
 mkdir -p class/{ann,bob}
 cp work/box.c class/ann

@@ -86,7 +86,7 @@ cp -r "$scratch/grades" "$scratch/earlier"
 expect 1 'interrupted after 1 of 2 students' interrupt_when '*/*/objects/*.table' -j1 --output "$scratch/grades"
 expect_status 0 diff -r -x incomplete-2 "$scratch/earlier" "$scratch/grades"
 expect 0 '"abe",0,30' cat "$scratch/grades/incomplete-2/grades.csv"
-expect 0 '"ann",0,0,"not checked: The grading was interrupted."' cat "$scratch/grades/incomplete-2/grades.csv"
+expect 0 '"ann",,,"not checked: The grading was interrupted."' cat "$scratch/grades/incomplete-2/grades.csv"
 expect 0 '"interrupted": true' cat "$scratch/grades/incomplete-2/grading.json"
 rm -r "$scratch/honest/abe"
 

@@ -113,6 +113,7 @@ mended 'clients 3' 'session timeout 10s' 'workload lock' 'at 5s pause lock holde
 mended 'servers 5' 'workload register' 'at 5s rolling restart every 10s' 'run for 70s'
 mended 'servers 5' 'datacenter east server-1 server-2 server-3' 'datacenter west server-4 server-5' \
     'latency east west 40ms' 'workload register' 'at 5s kill west' 'run for 10s'
+mended 'network 100ms' 'workload register' 'run for 10s' 'expect read-latency-p50 >= 200ms'
 mended 'tickTime 2000' 'syncLimit 5' 'workload register' 'at 5s slow disk leader 3s for 20s' 'run for 10s'
 mended 'version 3.8.4' 'workload register' 'at 3s disconnect client-2 for 2s' 'at 6s packet loss 10%' 'run for 10s'
 mended "protocol $PWD/scenarios/protocols/echo.c" 'nodes 1 server' 'nodes 2 clinet' 'at 1s stop client 2' chaos \

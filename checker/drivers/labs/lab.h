@@ -98,6 +98,8 @@ bool lab_start(const struct lab *lab, uint64_t student, const char *folder, GErr
  */
 
 bool lab_is_python(const struct lab *lab);
+/* False with an error unless a submission in the language of its file can be checked and graded. */
+bool lab_check_language(const struct lab *lab, GError **error);
 const char *lab_language(const struct lab *lab);
 
 /* The version that --language names, or the lab itself for NULL.  Otherwise an error names the labs that have one. */
@@ -132,6 +134,7 @@ struct lab_score;
 
 struct lab_options {
     uint64_t seed;   /* where the ranges of the lab's own scenarios begin; 0: as lab.ini says */
+    uint64_t seeds;  /* how many each of those ranges has; 0: as lab.ini says */
     bool fails_fast; /* no test runs after one that has failed */
     bool wants_all_pages;
     bool wants_first_page;       /* of the first test that fails; finding its causes takes reruns */
@@ -206,6 +209,7 @@ struct lab_score {
     struct check_outcome outcome; /* counts the tests that the options ask for */
     unsigned points, most;
     bool does_run;              /* false: some test was unable to run */
+    bool is_for_author;         /* the folder that is checked lies within the lab's own */
     struct lab_result *results; /* by test */
 };
 

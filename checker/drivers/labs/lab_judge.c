@@ -1,4 +1,5 @@
 /* Decides which tests run, and turns their results into points. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "checker/drivers/campaign/campaign.h"
@@ -204,10 +205,17 @@ static void clear_result(struct lab_result *result)
     *result = (struct lab_result){0};
 }
 
+static bool lies_within(const char *folder)
+{
+    g_autofree char *here = realpath(".", NULL), *top = realpath(folder, NULL);
+    return here != NULL && top != NULL && g_str_has_prefix(here, top) && here[strlen(top)] == '/';
+}
+
 void lab_judge(const struct lab *lab, const struct lab_options *options, struct lab_score *score)
 {
     *score = (struct lab_score){.does_run = true, .results = g_new0(struct lab_result, lab->tests->len)};
     g_autofree bool *wanted = find_wanted(lab, options);
+    score->is_for_author = lies_within(lab->folder);
     forget_compiler_options();
     /* C is fast enough in one process.  The sandbox counts on one, to charge its CPU time and repeat its steps. */
     bool is_parallel =

@@ -3,10 +3,21 @@
 #include <string.h>
 
 #include "checker/drivers/labs/lab.h"
+#include "sim/plugin/c/compiler.h"
 
 bool lab_is_python(const struct lab *lab)
 {
     return g_str_has_suffix(lab->file, ".py");
+}
+
+bool lab_check_language(const struct lab *lab, GError **error)
+{
+    if (!lab_is_python(lab) && !g_str_has_suffix(lab->file, ".c") && !compiler_is_cxx(lab->file)) {
+        g_set_error(error, USAGE_ERROR, 0, "%s/lab.ini: zksim cannot grade %s; write the lab in C, C++ or Python",
+                    lab->folder, lab->file);
+        return false;
+    }
+    return true;
 }
 
 const char *lab_language(const struct lab *lab)

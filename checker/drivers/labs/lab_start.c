@@ -74,7 +74,7 @@ static bool mark_copy(const struct lab *lab, const char *folder, GError **error)
 
 bool lab_start(const struct lab *lab, uint64_t student, const char *folder, GError **error)
 {
-    bool ok = is_no_lab(folder, error) && has_room(lab, folder, error);
+    bool ok = lab_check_language(lab, error) && is_no_lab(folder, error) && has_room(lab, folder, error);
     if (ok && g_mkdir_with_parents(folder, 0755) != 0) {
         g_set_error(error, G_FILE_ERROR, (int)g_file_error_from_errno(errno), "cannot make the folder %s: %s", folder,
                     g_strerror(errno));

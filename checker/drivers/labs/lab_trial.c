@@ -129,11 +129,14 @@ static bool try_run(const struct trial *trial, const struct run *run, GError **e
     return ok;
 }
 
-static bool try_seeds(const struct trial *trial, const struct lab_part *part, const char *path, uint64_t first_seed,
-                      GError **error)
+static bool try_seeds(const struct trial *trial, const struct lab_part *part, const char *path, GError **error)
 {
+    /* A student's scenario keeps the seeds that the student could try. */
+    const struct lab_options *options = part->frame == NULL ? trial->options : &(const struct lab_options){0};
+    const uint64_t first_seed = options->seed == 0 ? part->first_seed : options->seed;
+    const uint64_t further = options->seeds == 0 ? part->last_seed - part->first_seed : options->seeds - 1;
     bool ok = true;
-    for (uint64_t i = 0; ok && i <= part->last_seed - part->first_seed && trial->result->why == NULL; i++) {
+    for (uint64_t i = 0; ok && i <= further && trial->result->why == NULL; i++) {
         ok = try_run(trial, &(struct run){part, path, first_seed + i, i == 0}, error);
     }
     return ok;
@@ -147,10 +150,10 @@ static bool try_given(const struct trial *trial, const struct lab_part *part, GE
         return false;
     }
     g_autofree char *path = g_build_filename(folder, part->scenario, NULL);
-    return try_seeds(trial, part, path, part->first_seed, error);
+    return try_seeds(trial, part, path, error);
 }
 
-static bool try_part(const struct trial *trial, const struct lab_part *part, uint64_t seed, GError **error)
+static bool try_part(const struct trial *trial, const struct lab_part *part, GError **error)
 {
     if (trial->runs_given) {
         return try_given(trial, part, error);
@@ -158,8 +161,7 @@ static bool try_part(const struct trial *trial, const struct lab_part *part, uin
     if (part->explores) {
         return try_run(trial, &(struct run){part, part->scenario, 1, true}, error);
     }
-    /* A student's scenario keeps the seeds that the student could try. */
-    return try_seeds(trial, part, part->scenario, seed == 0 || part->frame != NULL ? part->first_seed : seed, error);
+    return try_seeds(trial, part, part->scenario, error);
 }
 
 static bool is_due(const struct trial *trial, const struct lab_part *part)
@@ -216,7 +218,7 @@ void lab_try(const struct lab *lab, const struct lab_test *test, const struct la
     bool ok = true;
     for (guint i = 0; ok && i < test->parts->len && result->why == NULL; i++) {
         const struct lab_part *part = &g_array_index(test->parts, struct lab_part, i);
-        ok = !is_due(&trial, part) || try_part(&trial, part, options->seed, &error);
+        ok = !is_due(&trial, part) || try_part(&trial, part, &error);
     }
     ok = ok && (result->why != NULL || judge_all_runs(&trial, &error));
     if (!ok) {

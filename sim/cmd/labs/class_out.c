@@ -84,7 +84,8 @@ bool class_out_check(const GPtrArray *students, const struct grading *grading, G
     }
     g_autoptr(GPtrArray) all = name_files(students);
     g_autofree char *table = g_build_filename(grading->output, CLASS_TABLE, NULL);
-    bool ok = output_check(table, OUTPUT_GRADES, error) && may_write(grading->output, RECORD, error);
+    bool ok = output_check(table, OUTPUT_GRADES, error) && may_write(grading->output, RECORD, error) &&
+              may_write(grading->output, CLASS_WORKSHEET, error);
     for (guint i = 0; ok && i < all->len; i++) {
         const GPtrArray *names = g_ptr_array_index(all, i);
         for (guint k = 0; ok && k < names->len; k++) {
@@ -136,7 +137,7 @@ static bool write_student(struct output_folder *folder, const struct student *st
     for (guint i = 0; ok && i < tests; i++) {
         const struct submission_test *test = g_ptr_array_index(student->submission->tests, i);
         const char *name = g_ptr_array_index(names, is_first ? NAME_OF_FIRST_PAGE : NAME_OF_TEST_PAGE + i);
-        if (test->page != NULL) {
+        if (test->page != NULL && (is_first || !test->is_unloadable)) { /* each test would say the same */
             g_string_append_printf(text, "%s%s shows why '%s' earns no points.\n", is_first ? "\n" : "", name,
                                    test->title);
             json_string(record, NULL, name);
@@ -192,6 +193,11 @@ bool class_out_write(const GPtrArray *students, const struct grading *grading, G
     drop_earlier(folder, grading);
     bool ok = write_file(folder, CLASS_TABLE, table, error);
     begin_record(record, students, grading);
+    g_autofree char *worksheet = class_worksheet(students);
+    if (ok && worksheet != NULL) {
+        json_string(record, NULL, CLASS_WORKSHEET);
+        ok = write_file(folder, CLASS_WORKSHEET, worksheet, error);
+    }
     for (guint i = 0; ok && i < students->len; i++) {
         ok = write_student(folder, g_ptr_array_index(students, i), g_ptr_array_index(all, i), record, error);
     }

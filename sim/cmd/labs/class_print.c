@@ -113,7 +113,11 @@ static void add_row(GString *out, const struct student *student, const GArray *l
     g_autofree char *notes = notes_of(student);
     g_autofree char *note = g_strconcat(student_is_graded(student) ? "" : "not checked: ", notes, NULL);
     add_cell(out, student->name);
-    g_string_append_printf(out, ",%d,%d,", points_of(student), most_of(student));
+    if (student_is_graded(student)) {
+        g_string_append_printf(out, ",%d,%d,", points_of(student), most_of(student));
+    } else {
+        g_string_append(out, ",,,"); /* a 0 would be taken for a grade */
+    }
     add_cell(out, note);
     g_string_append_c(out, ',');
     if (student_is_graded(student)) {
@@ -130,7 +134,8 @@ static void add_row(GString *out, const struct student *student, const GArray *l
     }
     g_autofree char *reason = reason_of(student);
     add_cell(g_string_append_c(out, ','), reason);
-    g_string_append(out, "\r\n");
+    add_cell(g_string_append_c(out, ','), student->is_exported ? student->person : student->name);
+    g_string_append_printf(out, ",%s\r\n", student->is_exported ? student->number : "");
 }
 
 char *class_csv(const GPtrArray *students, const struct grading *grading)
@@ -146,11 +151,28 @@ char *class_csv(const GPtrArray *students, const struct grading *grading)
             add_cell(out, heading);
         }
     }
-    g_string_append(out, ",\"reason\"\r\n");
+    g_string_append(out, ",\"reason\",\"name\",\"id\"\r\n");
     for (guint i = 0; i < students->len; i++) {
         add_row(out, g_ptr_array_index(students, i), labs);
     }
     return g_string_free(out, FALSE);
+}
+
+/* Moodle's importer demands these columns but "Full name" (mod/assign/feedback/offline/importgradeslib.php).  It finds
+ * a student by the number behind "Participant ", which is the one in the names of its export. */
+char *class_worksheet(const GPtrArray *students)
+{
+    GString *out = g_string_new("\"Identifier\",\"Full name\",\"Grade\",\"Last modified (grade)\"\r\n");
+    const gsize head = out->len;
+    for (guint i = 0; i < students->len; i++) {
+        const struct student *student = g_ptr_array_index(students, i);
+        if (student->is_of_moodle && *student->number != '\0' && student_is_graded(student)) {
+            g_string_append_printf(out, "\"Participant %s\",", student->number);
+            add_cell(out, student->person);
+            g_string_append_printf(out, ",%d,\"-\"\r\n", points_of(student));
+        }
+    }
+    return g_string_free(out, out->len == head);
 }
 
 /* ---- what is printed -------------------------------------------------------------------------------------------------------- */

@@ -16,6 +16,9 @@ GArray *class_labs(const GPtrArray *students, const struct grading *grading);
 /* In a new string. */
 char *class_csv(const GPtrArray *students, const struct grading *grading);
 
+/* The grades as Moodle's grading worksheet, in a new string; NULL if none is of a student from Moodle. */
+char *class_worksheet(const GPtrArray *students);
+
 /* Makes the folder of --output.  False with an error if a file that the grades may need cannot be written there. */
 bool class_out_check(const GPtrArray *students, const struct grading *grading, GError **error);
 

@@ -10,6 +10,7 @@
 #include "sim/base/text/plural.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/cli/limit_options.h"
+#include "sim/cmd/cli/seeds.h"
 #include "sim/cmd/labs/class_print.h"
 #include "sim/cmd/labs/lab_print.h"
 #include "sim/cmd/labs/lab_tell.h"
@@ -25,6 +26,7 @@ struct call {
     const struct lab *lab; /* that --lab names; NULL: none */
     const char *language;  /* that --language names; NULL: none */
     const char *test;      /* that --test names; NULL: none */
+    const char *seeds;     /* of --seeds; NULL: none */
     const char *pages;     /* a folder for the pages of all tests that failed; NULL: none */
     struct lab_options options;
     uint64_t student; /* chooses a mistake; 0: chance does */
@@ -171,7 +173,8 @@ static char **command_to_check(const struct call *call, const struct lab *lab)
     g_autofree char *seed = g_strdup_printf("%" G_GUINT64_FORMAT, call->options.seed);
     g_strv_builder_add_many(words, program, "lab", "check", "--format", call->format_name, "--lab", lab->folder,
                             "--report", call->page, call->options.fails_fast ? "--fail-fast" : NULL, NULL);
-    add_option(words, "--seed", call->options.seed == 0 ? NULL : seed);
+    add_option(words, "--seed", call->options.seed == 0 || call->seeds != NULL ? NULL : seed);
+    add_option(words, "--seeds", call->seeds);
     add_option(words, "--language", lab_language(lab));
     add_option(words, "--test", call->test);
     add_option(words, "--pages", call->pages);
@@ -340,6 +343,27 @@ static bool read_limits(const char *time, const char *memory, struct submission_
     return ok && mebibytes_parse(memory, 1, UINT32_MAX, &whole->mebibytes, error);
 }
 
+static bool read_seeds(struct call *call, GError **error)
+{
+    if (call->seeds == NULL) {
+        return true;
+    }
+    if (g_strcmp0(call->what, "check") != 0 || call->options.seed != 0) {
+        g_set_error_literal(error, USAGE_ERROR, 0, "--seeds is only for 'zksim lab check', in place of --seed");
+        return false;
+    }
+    uint64_t last = 0;
+    if (!seeds_parse(call->seeds, &call->options.seed, &last, error)) {
+        return false;
+    }
+    if (call->options.seed == 0) {
+        g_set_error(error, USAGE_ERROR, 0, "--seeds '%s': the seeds of a lab begin with 1", call->seeds);
+        return false;
+    }
+    call->options.seeds = last - call->options.seed + 1;
+    return true;
+}
+
 static void complete_grading(struct call *call, bool has_time_limit)
 {
     call->grading.lab = call->lab;
@@ -362,6 +386,7 @@ int command_lab(int argc, char **argv)
     g_autofree char *lab = NULL;
     g_autofree char *language = NULL;
     g_autofree char *seed = NULL;
+    g_autofree char *seeds = NULL;
     g_autofree char *test = NULL;
     g_autofree char *pages = NULL;
     g_auto(GStrv) extras = NULL;
@@ -372,6 +397,7 @@ int command_lab(int argc, char **argv)
          "LAB"},
         {"language", 0, 0, G_OPTION_ARG_STRING, &language, "start, hint: c (default) or python", "LANGUAGE"},
         option_entry(OPTION_SEED, &seed, "check, grade: the first of each range"),
+        option_entry(OPTION_SEEDS, &seeds, "check: in place of each range"),
         {"test", 0, 0, G_OPTION_ARG_STRING, &test, "check: Run only this test, and those that must pass before it",
          "NAME"},
         {"with", 0, 0, G_OPTION_ARG_STRING_ARRAY, &extras,
@@ -408,6 +434,7 @@ int command_lab(int argc, char **argv)
             .watches = watches,
             .language = language,
             .test = test,
+            .seeds = seeds,
             .pages = all_pages,
             .options = {.fails_fast = fails_fast, .wants_all_pages = pages != NULL, .extras = extras, .tell = lab_tell},
             .page = page == NULL ? "failure.html" : absolute,
@@ -417,7 +444,7 @@ int command_lab(int argc, char **argv)
                   seconds_parse(seconds, 86400, &call.grading.seconds, &error) &&
                   read_limits(total, memory, &call.grading.whole, &error) &&
                   (seed == NULL || choice_number(seed, "--seed", 1, UINT64_MAX / 2, &call.options.seed, &error)) &&
-                  (call.labs = labs_read(&error)) != NULL &&
+                  read_seeds(&call, &error) && (call.labs = labs_read(&error)) != NULL &&
                   (lab == NULL ||
                    ((call.lab = lab_named(call.labs, lab, &error)) != NULL && lab_check_queries(call.lab, &error)));
         complete_grading(&call, seconds != NULL);

@@ -197,11 +197,16 @@ static void add_notes(const struct lab *lab, const struct lab_score *score, GStr
 static void add_conclusion(const struct lab *lab, const struct lab_score *score, bool tells_all, GString *out)
 {
     g_string_append_printf(out, "%4u of %s\n", score->points, COUNTED(score->most, "point"));
-    if (outcome_result(&score->outcome) == RESULT_INCOMPLETE || outcome_status(&score->outcome) > STATUS_BROKEN) {
+    /* A gap that costs no points is one of the lab, which a student cannot mend. */
+    const bool is_told = score->is_for_author || outcome_status(&score->outcome) != STATUS_AS_EXPECTED;
+    if (is_told &&
+        (outcome_result(&score->outcome) == RESULT_INCOMPLETE || outcome_status(&score->outcome) > STATUS_BROKEN)) {
         g_autofree char *gaps = outcome_gaps_text(&score->outcome);
         g_string_append_printf(out, "Incomplete: %s\n", gaps);
     }
-    add_notes(lab, score, out);
+    if (score->is_for_author) {
+        add_notes(lab, score, out);
+    }
     add_obstacles(lab, score, out);
     add_stories(lab, score, tells_all, out);
 }

@@ -43,7 +43,7 @@ static const struct {
     [OUTPUT_COMMAND] = {"a command of zksim", "\\Azksim run "},
     [OUTPUT_GRADES] = {"what zksim said of a class",
                        "\\A(Lab( \\d+)?: |It was stopped after |It could not be checked: |\"student\",\"points\"|"
-                       "\\{\"graded_by\": \"zksim\")"},
+                       "\"Identifier\",\"Full name\",\"Grade\",|\\{\"graded_by\": \"zksim\")"},
 };
 
 /* Where a text is to go. */

@@ -17,8 +17,10 @@ struct handed_file {
 };
 
 struct student {
-    char *name;       /* UTF-8 */
-    bool is_exported; /* Moodle or Canvas made the name */
+    char *name;            /* UTF-8 */
+    bool is_exported;      /* Moodle or Canvas made the name */
+    char *person, *number; /* the parts of such a name; otherwise NULL */
+    bool is_of_moodle;
     bool is_late;     /* Canvas says so */
     GPtrArray *files; /* struct handed_file */
     GPtrArray *notes; /* sentences for the lecturer and the student */
@@ -50,5 +52,6 @@ bool student_is_graded(const struct student *student);
 void student_outcome(const struct student *student, enum exit_status if_ungraded, struct check_outcome *outcome);
 
 #define CLASS_TABLE "grades.csv"
+#define CLASS_WORKSHEET "moodle.csv"
 
 #endif

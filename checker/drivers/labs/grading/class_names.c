@@ -8,6 +8,16 @@
 
 /* ---- exports ---------------------------------------------------------------------------------------------------------------- */
 
+/* Both platforms write NAME_NUMBER. */
+static void split_person(const char *name, gsize length, struct exported_name *read)
+{
+    g_autofree char *whole = g_strndup(name, length);
+    char *last = strrchr(whole, '_');
+    const bool has_number = last != NULL && last[1] != '\0' && last[1 + strspn(last + 1, DIGITS)] == '\0';
+    read->number = g_strdup(has_number ? last + 1 : "");
+    read->person = g_strndup(whole, has_number ? (gsize)(last - whole) : length);
+}
+
 /* Moodle takes underscores out of people's names, so the first mark is its own. */
 static bool read_moodle(const char *name, bool is_folder, struct exported_name *read)
 {
@@ -20,6 +30,8 @@ static bool read_moodle(const char *name, bool is_folder, struct exported_name *
     read->key = g_strndup(name, (gsize)(mark - name) + strlen(MOODLE));
     read->student = is_folder ? g_strdup(name) : g_strndup(name, (gsize)(end - name));
     read->file = g_strdup(is_folder || *end == '\0' ? "" : end + 1);
+    read->is_of_moodle = true;
+    split_person(name, (gsize)(mark - name), read);
     return true;
 }
 
@@ -51,7 +63,8 @@ static bool read_anonymous(const char *name, struct exported_name *read)
     const char *file = end == NULL ? NULL : canvas_file(end + 1);
     if (file != NULL) {
         char *student = g_strndup(name, (gsize)(end - name));
-        *read = (struct exported_name){g_strdup(student), student, g_strdup(file), is_late};
+        *read = (struct exported_name){g_strdup(student), student,      g_strdup(file),
+                                       g_strdup(""),      g_strdup(""), .is_late = is_late};
     }
     return file != NULL;
 }
@@ -68,6 +81,7 @@ static bool read_canvas(const char *name, struct exported_name *read)
             GString *student = g_string_new_len(name, end + 1 - name);
             g_string_append_len(student, user, rest - 1 - user);
             *read = (struct exported_name){.key = g_strdup(student->str), .file = g_strdup(file), .is_late = is_late};
+            split_person(student->str, student->len, read);
             read->student = g_string_free(student, FALSE);
             return true;
         }
@@ -92,6 +106,8 @@ void exported_name_clear(struct exported_name *read)
     g_clear_pointer(&read->key, g_free);
     g_clear_pointer(&read->student, g_free);
     g_clear_pointer(&read->file, g_free);
+    g_clear_pointer(&read->person, g_free);
+    g_clear_pointer(&read->number, g_free);
 }
 
 /* ---- a lab's files ---------------------------------------------------------------------------------------------------------- */

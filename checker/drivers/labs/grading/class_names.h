@@ -10,10 +10,11 @@
 #include <glib.h>
 
 struct exported_name {
-    char *key;     /* the same for all that one student handed in */
-    char *student; /* for the row of grades */
-    char *file;    /* what the student called it; "" for a folder */
-    bool is_late;
+    char *key;             /* the same for all that one student handed in */
+    char *student;         /* for the row of grades */
+    char *file;            /* what the student called it; "" for a folder */
+    char *person, *number; /* the name and the platform's number apart; "" for what the export hides */
+    bool is_late, is_of_moodle;
 };
 
 /* Reads a name that Moodle or Canvas made; false if it is neither.  exported_name_clear() frees the texts.

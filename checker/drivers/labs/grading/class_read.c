@@ -58,6 +58,8 @@ static void free_student(gpointer at)
 {
     struct student *student = at;
     g_free(student->name);
+    g_free(student->person);
+    g_free(student->number);
     g_hash_table_unref(student->chosen);
     g_ptr_array_unref(student->files);
     g_ptr_array_unref(student->notes);
@@ -240,6 +242,11 @@ static bool holds_grades(const struct reading *reading, const char *name)
 static struct student *exported_student(struct reading *reading, const struct exported_name *exported)
 {
     struct student *student = student_of(reading, exported->key, exported->student);
+    if (!student->is_exported) {
+        student->person = g_utf8_make_valid(exported->person, -1);
+        student->number = g_strdup(exported->number);
+        student->is_of_moodle = exported->is_of_moodle;
+    }
     student->is_exported = true;
     student->is_late = student->is_late || exported->is_late;
     /* Moodle has another folder for a text that was typed in; the row is named after the one with the files. */
