@@ -123,19 +123,33 @@ static char *caveats_of(const struct record *record, const char *repeat)
     return g_string_free(html, FALSE);
 }
 
+/* A narrow window has room for one cause above the picture.  Alone, a setting would hide the fault that follows it. */
+static guint count_leading_settings(const struct causes *causes)
+{
+    guint count = 0;
+    for (guint i = 0; i < causes->factors->len; i++) {
+        const struct factor *factor = factor_at(causes->factors, i);
+        if (factor->group != 0 || (factor->result == FACTOR_CAUSE && factor->kind != FACTOR_SETTING)) {
+            return count;
+        }
+        count += factor->result == FACTOR_CAUSE;
+    }
+    return 0;
+}
+
 /* A line that begins with a label, such as "Cause:", has a result.  The others say how it was found. */
-static void add_sentence_of_causes(GString *html, const char *line, bool *is_first)
+static void add_sentence_of_causes(GString *html, const char *line, guint *before_first)
 {
     g_auto(GStrv) parts = g_regex_split_simple("^([A-Z][a-z]*(?: [a-z]+){0,3}:) ", line, G_REGEX_RAW, 0);
     if (g_strv_length(parts) != 3) {
         page_add_element(html, "p", " class=\"quiet\"", line);
         return;
     }
-    g_string_append_printf(html, "<p class=\"finding%s%s\"><b>%s</b> ", *is_first ? " first" : "",
+    g_string_append_printf(html, "<p class=\"finding%s%s\"><b>%s</b> ", *before_first == 0 ? " first" : "",
                            g_str_equal(parts[1], "Remedy:") ? " remedy" : "", parts[1]);
     page_add_short(html, parts[2]);
     g_string_append(html, "</p>\n");
-    *is_first = false;
+    *before_first = *before_first == 0 ? G_MAXUINT : *before_first - 1;
 }
 
 /* The change that guard blames and what the reruns have shown, as HTML in a new string.  `diagnosis` may be NULL. */
@@ -145,9 +159,9 @@ static char *causes_of(const struct diagnosis *diagnosis)
     page_add_element(html, "pre", "", g_getenv(DIAGNOSIS_CHANGE));
     g_autofree char *sentences = diagnosis == NULL ? g_strdup("") : diagnosis_sentences(diagnosis);
     g_auto(GStrv) lines = g_strsplit(g_strchomp(sentences), "\n", -1);
-    bool is_first = true;
+    guint before_first = diagnosis == NULL ? 0 : count_leading_settings(&diagnosis->causes);
     for (char **line = lines; *line != NULL; line++) {
-        add_sentence_of_causes(html, *line, &is_first);
+        add_sentence_of_causes(html, *line, &before_first);
     }
     if (diagnosis != NULL && diagnosis->small != NULL) {
         g_string_append(html, "<p class=\"quiet\">To see the smaller run again:</p><pre id=\"repeat-small\">");

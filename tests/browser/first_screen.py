@@ -3,7 +3,7 @@ import re
 from pathlib import Path
 
 import cases
-from chromium import DESKTOP, PHONE
+from chromium import DESKTOP, PHONE, write
 from harness import check
 
 SMALLEST_TEXT = 10.5  # pixels, as drawn
@@ -65,6 +65,11 @@ def test_first_split_brain(browser):
 
 def test_first_stale_read(browser):
     check_first_screen(browser, cases.stale_read(), "outdated value", r"partition server-3 \|", "has read version")
+
+
+def test_first_cause_is_no_setting(browser):
+    browser.open(write("stale-causes", "recipes/stale-read", "--diagnosis", "complete"), PHONE)
+    check(browser.text("#causes .first").startswith("Cause: partition"), browser.text("#causes"))
 
 
 def test_first_elect_older_zxid(browser):
