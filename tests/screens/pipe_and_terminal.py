@@ -20,7 +20,7 @@ LOSS = "servers 1\nclients 1\nset forceSync no\nworkload sequential rate=20/s\na
 AHEAD = Path(TOP, "scenarios/explore/session-read-ahead.scn").read_text()
 # These count the time of the machine, or show progress.
 TIMED = re.compile(r".* per second\n|\r.*?\x1b\[K|\d+(?= CPU s)|(?<=guard FAILED in )\d+|(?<=guard passed in )\d+")
-HINT = re.compile(r"; on a terminal, -v adds the table|^on a terminal, -v adds each step.*\n", re.MULTILINE)
+HINT = re.compile(r"; on a terminal, -v adds the table|^on a terminal, -v adds the transcript.*\n", re.MULTILINE)
 
 # A pipe has these at another place, under the labels that scripts read.
 MOVED = re.compile(r"(?m)^(?:Next: \S*zksim|HTML report:) (.*)\n|^The search brought it about .*\n((?:point .*\n)+)")

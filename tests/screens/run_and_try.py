@@ -48,7 +48,7 @@ def test_pass():
     in_order(text, "sessions-lost = 0 met", "had nothing to check", "as expected")
     check("longest outage" not in text, text)
     in_order(screen("run deposed-leader", 0, 15), "longest outage", "syncLimit")
-    in_order(screen("run questions/change-while-disconnected", 0, 15), "on a terminal, -v adds each step")
+    in_order(screen("run questions/change-while-disconnected", 0, 15), "on a terminal, -v adds the transcript")
 
 
 def test_whole_screens():

@@ -16,8 +16,8 @@ bool answers_expectations(GString *out, const struct scenario *scenario, const s
 bool answers_expectations_beside(GString *out, const struct scenario *scenario, const struct record *record,
                                  const struct finding *harm);
 
-/* The operations, answers, watch events and sessions of the clients that run scripts, among the faults.  Unless it
- * `is_whole`, a long transcript is cut. */
+/* The operations, answers, watch events and sessions of the clients that run scripts, among the faults, and a
+ * summary of what recipes did.  Unless it `is_whole`, a long transcript is cut. */
 void answers_transcript(GString *out, const struct record *record, bool is_whole);
 
 #endif

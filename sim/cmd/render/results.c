@@ -596,7 +596,7 @@ static void add_summary(GString *out, const struct report_of_run *report, const 
                            terminal_lines(answers->str) + other_lines <= SCREEN_LINES_OF_PASS;
     if (!told->has_transcript) {
         g_string_truncate(answers, table);
-        g_string_append(answers, told->has_details ? "" : "on a terminal, -v adds each step of the scripts\n");
+        g_string_append(answers, told->has_details ? "" : "on a terminal, -v adds the transcript\n");
     }
     if (answers->len > 0) {
         g_string_append_printf(out, "%s\n", answers->str + 1); /* without its empty first line */

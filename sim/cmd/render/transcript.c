@@ -1,4 +1,4 @@
-/* The transcript of a run's scripts. */
+/* The transcript of a run's scripts and recipes. */
 #include <string.h>
 
 #include "checker/passes/rules/expectations.h"
@@ -12,10 +12,12 @@
 #include "sim/clients/script.h"
 #include "sim/cmd/render/answers.h"
 #include "sim/record/added_requests.h"
+#include "sim/record/queries.h"
 #include "sim/world/exit_words.h"
 #include "sim/world/searched_faults.h"
 
 #define ROWS_MAX 60U
+#define RECIPE_ROWS_MAX 12U                /* with the faults; more would not give an overview */
 #define PARTS_MAX 16U                      /* of a multi */
 #define SLOW_NS (100 * (int64_t)NS_PER_MS) /* a later answer shows its own time */
 
@@ -152,19 +154,95 @@ static void add_faults(GArray *entries, const struct record *record)
     }
 }
 
+/* What recipes do in a row with no fault between, which takes one line. */
+struct series {
+    const struct observation_row *first, *last;
+    guint count, wake_ups;
+};
+
+static bool continues(const struct record *record, const struct series *series, const struct observation_row *row)
+{
+    const struct observation_row *last = series->last;
+    if (last == NULL || row->any_recipe.group != last->any_recipe.group ||
+        first_fault(record, ANY_KIND, ANY_NODE, between_seqs(last->seq, row->seq)) != NULL) {
+        return false;
+    }
+    if (last->type == OBSERVE_TASK_EXECUTED) {
+        return row->type == last->type && row->node == last->node &&
+               row->task_executed.task == last->task_executed.task + 1;
+    }
+    return series->first->type == OBSERVE_ACQUIRED && (row->type == OBSERVE_ACQUIRED || row->type == OBSERVE_NOTIFIED);
+}
+
+static char *series_words(const struct series *series)
+{
+    const struct observation_row *first = series->first, *last = series->last;
+    if (first->type == OBSERVE_LEADING || first->type == OBSERVE_RESIGNED) {
+        return g_strdup(first->type == OBSERVE_LEADING ? "leads" : "stops leading");
+    }
+    if (first->type == OBSERVE_TASK_EXECUTED) {
+        return first == last ? g_strdup_printf("executes task %" G_GINT64_FORMAT, first->task_executed.task)
+                             : g_strdup_printf("executes tasks %" G_GINT64_FORMAT " to %" G_GINT64_FORMAT,
+                                               first->task_executed.task, last->task_executed.task);
+    }
+    return first == last ? g_strdup("takes the lock")
+                         : g_strdup_printf("takes the lock; %s and %s follow, until %.3f s",
+                                           COUNTED(series->count - series->wake_ups - 1, "more acquisition"),
+                                           COUNTED(series->wake_ups, "wake-up"), (double)last->time_ns / 1e9);
+}
+
+/* Adds who led, who held a lock and who executed which tasks, if that and the entries so far are a few lines. */
+static bool add_recipes(GArray *entries, const struct record *record)
+{
+    g_autofree bool *has_recipe = g_new0(bool, record->nodes->len + 1);
+    EACH_OBSERVATION (row, record, KINDS(OBSERVE_RECIPE), ANY_NODE, ANY_TIME) {
+        has_recipe[row->node] = true;
+    }
+    struct series all[RECIPE_ROWS_MAX + 1] = {0};
+    guint count = 0; /* all[0] stays empty, so that nothing continues it */
+    EACH_OBSERVATION (
+        row, record,
+        KINDS(OBSERVE_LEADING, OBSERVE_RESIGNED, OBSERVE_TASK_EXECUTED, OBSERVE_ACQUIRED, OBSERVE_NOTIFIED), ANY_NODE,
+        ANY_TIME) {
+        if (!has_recipe[row->node]) {
+            continue;
+        }
+        if (continues(record, &all[count], row)) {
+            all[count].last = row;
+            all[count].count++;
+            all[count].wake_ups += row->type == OBSERVE_NOTIFIED;
+        } else if (row->type != OBSERVE_NOTIFIED) {
+            if (entries->len + count >= RECIPE_ROWS_MAX) {
+                return false;
+            }
+            all[++count] = (struct series){row, row, 1, 0};
+        }
+    }
+    for (guint i = 1; i <= count; i++) {
+        const struct entry entry = {all[i].first->seq, all[i].first->time_ns, all[i].first->node,
+                                    series_words(&all[i])};
+        g_array_append_vals(entries, &entry, 1);
+    }
+    return count > 0;
+}
+
 void answers_transcript(GString *out, const struct record *record, bool is_whole)
 {
     static const struct text_column columns[] = {
         {.heading = "time", .is_right = true}, {.heading = "who"}, {.heading = "what"}};
     g_autofree bool *has_script = script_clients(record), *added = added_requests(record);
-    if (added == NULL && memchr(has_script, 1, record->nodes->len) == NULL) {
+    bool has_requests = added != NULL || memchr(has_script, 1, record->nodes->len) != NULL;
+    if (!has_requests && first_observation(record, KINDS(OBSERVE_RECIPE), ANY_NODE, ANY_TIME) == NULL) {
         return;
     }
     g_autoptr(GArray) entries = g_array_new(FALSE, FALSE, sizeof(struct entry));
     g_array_set_clear_func(entries, clear_entry);
+    add_faults(entries, record);
+    if (!add_recipes(entries, record) && !has_requests) {
+        return;
+    }
     add_operations(entries, record, has_script, added);
     add_news(entries, record, has_script);
-    add_faults(entries, record);
     g_array_sort(entries, order_int64);
     struct text_table *table = text_table_new(columns, ARRAY_LENGTH(columns));
     guint shown = is_whole ? entries->len : MIN(entries->len, ROWS_MAX);
