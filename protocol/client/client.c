@@ -330,6 +330,8 @@ struct node *client_create(struct arena *arena, const struct client_config *conf
 void client_status(const struct node *node, struct client_status *status)
 {
     const struct client *client = client_of(node);
+    const struct recipe *recipe = client->config.recipe.recipe;
+    bool has_master = recipe != NULL && recipe->master_token != NULL;
     *status = (struct client_status){
         .state = client->state,
         .session = client->session,
@@ -338,6 +340,7 @@ void client_status(const struct node *node, struct client_status *status)
         .waiting = count_waiting(client),
         .watches = client->registrations.count,
         .read_timeout = link_read_timeout(client),
+        .master_token = has_master ? recipe->master_token(client->application.state) : 0,
     };
 }
 

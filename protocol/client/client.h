@@ -77,6 +77,7 @@ struct client_status {
     uint64_t waiting; /* requests not answered yet */
     uint64_t watches;
     duration_ns read_timeout; /* how long it bears the silence of its server */
+    zxid_t master_token;      /* of its recipe, while that believes to be the master; else 0 */
 };
 
 void client_status(const struct node *node, struct client_status *status);

@@ -41,4 +41,6 @@
 
 extern const struct recipe recipe_master_worker, recipe_configuration, recipe_letterbox, recipe_cache;
 
+bool master_worker_is_worker(const struct recipe_setting *setting);
+
 #endif

@@ -70,6 +70,18 @@ static bool is_submitter(const struct recipe_step *step)
     return step->setting->number == step->setting->count - 1;
 }
 
+bool master_worker_is_worker(const struct recipe_setting *setting)
+{
+    return setting->recipe == &recipe_master_worker && setting->number >= MASTERS &&
+           setting->number != setting->count - 1;
+}
+
+static zxid_t office_master_token(const void *state)
+{
+    const struct office *office = state;
+    return office->leads ? office->token : 0;
+}
+
 /* ---- what each phase asks for ---- */
 
 static void ask(struct recipe_step *step, int32_t opcode, const char *name, bool watch)
@@ -512,6 +524,7 @@ const struct recipe recipe_master_worker = {
     .variants = variants,
     .state_octets = sizeof(struct office),
     .fields = fields,
+    .master_token = office_master_token,
     .routine = &office_calls,
     ROUTINE_RECIPE_CALLS,
 };

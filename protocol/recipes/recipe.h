@@ -116,6 +116,8 @@ struct recipe {
     void (*command)(struct recipe_step *step, int32_t command, struct bytes body);
     /* What an answer that bears this purpose would be to the recipe, for the digest: 0 if nothing.  NULL: the purpose. */
     uint32_t (*awaits)(const void *state, uint16_t purpose);
+    /* The token with which the client believes to be the master; 0 if it does not.  NULL: the recipe has no master. */
+    zxid_t (*master_token)(const void *state);
     const struct routine_calls *routine; /* for recipes made with routine.h */
 };
 

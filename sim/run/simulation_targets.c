@@ -43,6 +43,12 @@ struct node_set simulation_candidates(const struct simulation *simulation, const
     case SELECT_ANY_CLIENT:
     case SELECT_CLIENTS:
         return role_clients(world);
+    case SELECT_MASTER:
+        add_node(&set, role_master(world));
+        return set;
+    case SELECT_ANY_WORKER:
+    case SELECT_WORKERS:
+        return role_workers(world);
     case SELECT_MINORITY:
         return role_minority(world, false, random);
     case SELECT_MINORITY_WITH_LEADER:
@@ -105,7 +111,7 @@ static bool is_one_of_many(enum selector_kind kind)
 {
     return kind == SELECT_ANY_SERVER || kind == SELECT_ANY_PARTICIPANT || kind == SELECT_ANY_FOLLOWER ||
            kind == SELECT_ANY_OBSERVER || kind == SELECT_ANY_CLIENT || kind == SELECT_ANY_SITE ||
-           kind == SELECT_ANY_PLUGIN || kind == SELECT_ANY_PLUGIN_IN_STATE;
+           kind == SELECT_ANY_PLUGIN || kind == SELECT_ANY_PLUGIN_IN_STATE || kind == SELECT_ANY_WORKER;
 }
 
 static struct node_set resolve_one(const struct simulation *simulation, const struct selector *selector,

@@ -204,6 +204,7 @@ static void parse_line(struct parser *parser, struct scenario_line line)
     line.plugins = &parser->scenario->plugins;
     line.members = &parser->scenario->members;
     line.datacenters = &parser->scenario->datacenters;
+    line.workloads = parser->scenario->workloads;
     line.error = parser->error;
     if (strlen(line.raw) > SCENARIO_LINE_OCTETS_MAX && !statement_has(line.kind, LINE_LONG)) {
         line.end_column = SCENARIO_LINE_OCTETS_MAX;

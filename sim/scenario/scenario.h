@@ -68,6 +68,9 @@ enum selector_kind {
     SELECT_PLUGINS_IN_STATE, /* number: the state that they are in now */
     SELECT_ANY_PLUGIN_IN_STATE,
     SELECT_DATACENTER, /* number, from 1: every node in it */
+    SELECT_MASTER,     /* of the workload master-worker */
+    SELECT_WORKERS,
+    SELECT_ANY_WORKER,
 };
 
 struct selector {

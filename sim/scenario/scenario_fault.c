@@ -152,6 +152,28 @@ static bool read_node_name(struct scenario_line *line, struct selector *selector
     return false;
 }
 
+/* These are not among the target words, because programs, roles and sites may have the same names. */
+static bool read_master_or_worker(struct scenario_line *line, struct selector *selector)
+{
+    static const struct target_word words[] = {{.name = "master", .kind = SELECT_MASTER},
+                                               {.name = "workers", .kind = SELECT_WORKERS},
+                                               {.name = "worker", .kind = SELECT_ANY_WORKER},
+                                               {.name = "any worker", .kind = SELECT_ANY_WORKER}};
+    bool has_them = false;
+    for (guint i = 0; i < line->workloads->len; i++) {
+        has_them |= g_array_index(line->workloads, struct workload_setting, i).kind == WORKLOAD_MASTER_WORKER;
+    }
+    for (size_t i = 0; has_them && i < ARRAY_LENGTH(words); i++) {
+        uint32_t matched = matching_words(line, words[i].name);
+        if (matched > 0) {
+            line->next += matched;
+            selector->kind = words[i].kind;
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool read_server(struct scenario_line *line, struct selector *selector)
 {
     *selector = (struct selector){.kind = SELECT_SERVER, .number = scenario_take_server(line, WORLD_NODES_MAX)};
@@ -176,7 +198,7 @@ bool scenario_read_selector(struct scenario_line *line, struct selector *selecto
         bool is_server = scenario_members_have_host(line->members, line_peek(line)) ||
                          scenario_members_candidate(line->members, line_peek(line)) != 0;
         return read_site(line, selector) || read_node_name(line, selector) ||
-               (is_server && read_server(line, selector));
+               (is_server && read_server(line, selector)) || read_master_or_worker(line, selector);
     }
     line->next += words;
     selector->kind = target->kind;
@@ -196,7 +218,7 @@ bool scenario_selector_is_plural(const struct selector *selector)
     enum selector_kind kind = selector->kind;
     return kind == SELECT_SERVERS || kind == SELECT_PARTICIPANTS || kind == SELECT_FOLLOWERS ||
            kind == SELECT_OBSERVERS || kind == SELECT_LEADERS || kind == SELECT_CLIENTS || kind == SELECT_SITES ||
-           kind == SELECT_PLUGINS || kind == SELECT_PLUGINS_IN_STATE;
+           kind == SELECT_PLUGINS || kind == SELECT_PLUGINS_IN_STATE || kind == SELECT_WORKERS;
 }
 
 /* Without `any`, a number before another plural than `servers` is a server's id. */
@@ -273,6 +295,8 @@ static void read_targets(struct scenario_line *line, enum fault_kind kind, struc
             strcmp(next, "when") == 0 || strcmp(next, "ruok") == 0 || strcmp(next, "serving") == 0 ||
             strcmp(next, "->") == 0 || strchr(next, '=') != NULL || is_at_port(line, kind)) {
             line_fail(line, word, "expected a target, such as 'leader' or 'server 2'");
+        } else if (strcmp(next, "any") == 0 && word + 1 < line->count) {
+            line_fail_unknown(line, word + 1, "target", line->words[word + 1].text, scenario_target_names, NULL);
         } else {
             line_fail_unknown(line, word, "target", next, scenario_target_names, NULL);
         }

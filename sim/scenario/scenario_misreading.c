@@ -61,8 +61,9 @@ static uint32_t find_targets(const struct scenario_line *parsed, uint32_t first,
 static bool is_singular(const struct target *target)
 {
     enum selector_kind kind = target->selector.kind;
-    return target->end == target->first + 1 && (kind == SELECT_ANY_FOLLOWER || kind == SELECT_ANY_OBSERVER ||
-                                                kind == SELECT_ANY_PLUGIN || kind == SELECT_ANY_PLUGIN_IN_STATE);
+    return target->end == target->first + 1 &&
+           (kind == SELECT_ANY_FOLLOWER || kind == SELECT_ANY_OBSERVER || kind == SELECT_ANY_PLUGIN ||
+            kind == SELECT_ANY_PLUGIN_IN_STATE || kind == SELECT_ANY_WORKER);
 }
 
 static bool is_plural(const struct target *target)
@@ -84,7 +85,7 @@ static const char *numbered_word(const struct scenario_line *line, const struct 
     if (kind == SELECT_PLUGINS) {
         return line->plugins->program->roles.items[target->selector.number];
     }
-    return kind == SELECT_CLIENTS ? "client" : "server";
+    return kind == SELECT_CLIENTS || kind == SELECT_WORKERS || kind == SELECT_ANY_WORKER ? "client" : "server";
 }
 
 /* `servers 1 2`, `client 1 2`, `follower 2`.  Returns how many targets that is. */

@@ -45,6 +45,7 @@ struct scenario_line {
     const struct scenario_plugins *plugins;         /* the same: its nodes, and what its protocol calls things */
     const struct scenario_members *members;         /* the same: the ids and hosts of its servers */
     const struct scenario_datacenters *datacenters; /* the same */
+    const GArray *workloads;                        /* the same: master-worker has targets of its own */
     GStringChunk *storage;                          /* words made here */
     bool failed;
     GError **error;

@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "protocol/base/ensure.h"
+#include "protocol/client/client.h"
+#include "protocol/recipes/applications.h"
 #include "protocol/server/server.h"
 #include "sim/world/external.h"
 #include "sim/world/world_apache.h"
@@ -138,6 +140,36 @@ struct node_set role_servers(const struct world *world)
 struct node_set role_clients(const struct world *world)
 {
     return of_kind(world, NODE_CLIENT);
+}
+
+uint32_t role_master(const struct world *world)
+{
+    uint32_t master = NODE_NONE;
+    zxid_t latest = 0;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        struct client_status status;
+        if (world->nodes[i].life != LIFE_UP || world_recipe(world, i) == NULL) {
+            continue;
+        }
+        client_status(world->nodes[i].node, &status);
+        if (status.master_token > latest) {
+            master = i;
+            latest = status.master_token;
+        }
+    }
+    return master;
+}
+
+struct node_set role_workers(const struct world *world)
+{
+    struct node_set set = {{0}};
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        const struct client_config *config = world_client_config(world, i);
+        if (config != NULL && master_worker_is_worker(&config->recipe)) {
+            node_set_add(&set, i);
+        }
+    }
+    return set;
 }
 
 static struct node_set in_state(const struct world *world, enum peer_state state, bool must_serve)

@@ -27,6 +27,11 @@ struct node_set role_leaders(const struct world *world);   /* everyone who belie
 struct node_set role_followers(const struct world *world); /* servers that serve as followers */
 struct node_set role_observers(const struct world *world); /* servers without a vote, running */
 
+/* Of the workload master-worker.  A deposed master may still believe that it leads, so the master is the running client
+ * with the latest token, or NODE_NONE.  The workers need not run. */
+uint32_t role_master(const struct world *world);
+struct node_set role_workers(const struct world *world);
+
 /* Servers that vote in the latest configuration that a running server knows, running or not. */
 struct node_set role_participants(const struct world *world);
 

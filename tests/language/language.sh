@@ -41,6 +41,24 @@ hits 5 'at 3s loss 2 servers | servers 50%'
 five 'at 3s kill any 5 followers' 'run for 4s'
 expect 1 'found only 4 of the 5 nodes that it asks for' "$zksim" run "$scratch/five.scn" --strict
 
+# ---- the master and the workers ----
+office() { scenario five 'servers 3' 'clients 6' 'set sessionTimeout 4s' 'workload master-worker' "$@" 'run for 30s'; }
+masters() { sqlite3 "$scratch/five.db" "SELECT node FROM v_observations WHERE observation = 'leading' ORDER BY seq"; }
+# The first master is paused and still believes that it leads, but the second must be the next target.
+office 'at 3s pause master for 20s' 'at 15s kill master' 'expect violated one-master'
+for seed in 1 2 3 4; do
+    faults $seed | sed -n 's/^[0-9]* [a-z]* master.*: \(client-[0-9]\).*/\1/p' | uniq | head -2 > "$scratch/hit"
+    expect 0 '2' grep -c . "$scratch/hit"
+    expect_status 0 diff "$scratch/hit" <(masters | head -2)
+done
+office 'at 3s pause workers for 1s'
+expect 0 '[client-3 client-4 client-5]' echo "[$(hit 1 | grep client- | xargs)]"
+office 'at 3s pause any worker for 1s'
+expect 0 '[client-3 client-4 client-5]' echo "[$(for seed in {1..12}; do hit "$seed"; done | sort -u | xargs)]"
+expect 0 '1 nodes' count_hit 1
+five 'at 3s kill any worker' 'run for 4s'
+expect 2 "unknown target 'worker'" "$zksim" run "$scratch/five.scn"
+
 # ---- lines that read one way and run another ----
 # misread LINE RUNS READS: the warning names both lines, and neither of them gets one.
 strict=(--strict)
@@ -164,5 +182,10 @@ expect 0 '2 acknowledged writes' "$zksim" run "$scratch/writes.scn" --seed 1
 expect_status 0 "$zksim" run scenarios/recipes/primary-dies.scn --record messages --history "$scratch/beats.db"
 expect 0 '[heartbeat]' sqlite3 "$scratch/beats.db" \
     "SELECT '[' || group_concat(DISTINCT message) || ']' FROM v_messages WHERE channel = 'heartbeat'"
+
+# A recipe's transcript tells who led and who worked.
+expect 0 'client-2  leads' "$zksim" run scenarios/recipes/master-dies.scn
+expect 0 'client-3  executes tasks 0 to' "$zksim" run scenarios/recipes/master-dies.scn
+expect 0 '97 more acquisitions and 97 wake-ups' "$zksim" run scenarios/recipes/no-herd.scn
 
 conclude language

@@ -105,7 +105,9 @@ static void add_targets(GString *out)
         "that the fault changes. The run warns if there are too few. Each `any server` is chosen separately, so "
         "two of them may be the same.\n\n"
         "A number alone is a server's id, so `kill 2 followers` hits server 2 and all followers. A note points out "
-        "such ambiguous targets.\n");
+        "such ambiguous targets.\n\n"
+        "After a line `workload master-worker`, `master`, `workers` and `any worker` are targets too. The master is "
+        "the running client that took the role last and still believes that it has it.\n");
 }
 
 static void add_settings(GString *out)

@@ -246,6 +246,7 @@ bool walk_read(const struct scenario *scenario, struct ensemble *ensemble, const
         .plugins = &scenario->plugins,
         .members = &scenario->members,
         .datacenters = &scenario->datacenters,
+        .workloads = scenario->workloads,
         .error = &problem,
     };
     line_split(&line);
