@@ -205,9 +205,13 @@ static void tell_recovered(struct lesson_builder *builder, struct site *site, co
 /* A site puts off what arrives while it writes.  If all of that has one type, returns the first, or a vote of no. */
 static const struct message_row *message_put_off(const struct record *record, const struct step_row *written)
 {
+    const struct step_row *began = step_cause(record, written);
+    if (began == NULL) {
+        return NULL;
+    }
     const struct message_row *chosen = NULL;
     struct commit_message first = {0}, message;
-    for (const struct step_row *step = step_cause(record, written); step != NULL && ++step < written;) {
+    for (const struct step_row *step = began + 1; step < written; step++) {
         const struct message_row *row = step->node == written->node ? step_message(record, step) : NULL;
         if (row == NULL || !commit_message_read(record_octets(record, row->octets), &message)) {
             continue;

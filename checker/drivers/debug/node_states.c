@@ -59,7 +59,6 @@ static void ask_site(const struct node *node, struct participant_status *kept)
     kept->blocked_on = all.blocked_on;
 }
 
-/* It sets single members, so that the padding stays 0 and states can be compared as bytes. */
 static void ask(const struct node_states *states, const struct world *world, uint32_t index, struct node_state *state)
 {
     const struct world_node *node = &world->nodes[index];
@@ -85,6 +84,31 @@ static void ask(const struct node_states *states, const struct world *world, uin
     }
 }
 
+static bool is_same_server(const struct server_status *a, const struct server_status *b)
+{
+    return a->state == b->state && a->serving == b->serving && a->read_only == b->read_only && a->leader == b->leader &&
+           a->current_epoch == b->current_epoch && a->last_logged == b->last_logged &&
+           a->vote.candidate == b->vote.candidate && a->vote.epoch == b->vote.epoch && a->vote.zxid == b->vote.zxid &&
+           a->vote.has_quorum == b->vote.has_quorum;
+}
+
+/* It compares the members that ask() sets. */
+static bool is_same(const struct node_state *a, const struct node_state *b)
+{
+    if (a->kind != b->kind || a->is_paused != b->is_paused || a->has_lost_connection != b->has_lost_connection ||
+        a->stalled_until_ns != b->stalled_until_ns) {
+        return false;
+    }
+    if (a->kind == STATE_SITE) {
+        return a->site.state == b->site.state && a->site.activity == b->site.activity &&
+               a->site.blocked_on == b->site.blocked_on;
+    }
+    if (a->kind == STATE_CLIENT) {
+        return a->client.state == b->client.state && a->client.server == b->client.server;
+    }
+    return a->kind != STATE_SERVER || is_same_server(&a->server, &b->server);
+}
+
 static void look_at(struct node_states *states, const struct world *world, uint32_t index, bool is_of_fault)
 {
     struct node_state *latest = &g_array_index(states->latest, struct node_state, index), now;
@@ -93,8 +117,8 @@ static void look_at(struct node_states *states, const struct world *world, uint3
     if (*count < CHANGES_MAX) {
         ask(states, world, index, &now);
     }
-    if (memcmp(latest, &now, sizeof now) != 0) {
-        memcpy(latest, &now, sizeof now);
+    if (!is_same(latest, &now)) {
+        *latest = now;
         now.time_ns = (int64_t)world->now;
         now.node = (int32_t)index;
         now.is_of_fault = is_of_fault;

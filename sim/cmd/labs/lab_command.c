@@ -385,13 +385,11 @@ int command_lab(int argc, char **argv)
     g_autofree char *student = NULL;
     g_autofree char *lab = NULL;
     g_autofree char *language = NULL;
-    g_autofree char *seed = NULL;
-    g_autofree char *seeds = NULL;
+    g_autofree char *seed = NULL, *seeds = NULL;
     g_autofree char *test = NULL;
     g_autofree char *pages = NULL;
     g_auto(GStrv) extras = NULL;
-    gboolean watches = FALSE;
-    gboolean fails_fast = FALSE;
+    gboolean watches = FALSE, fails_fast = FALSE;
     const GOptionEntry entries[] = {
         {"lab", 0, 0, G_OPTION_ARG_FILENAME, &lab, "The lab that is meant: its number, or the folder of your copy",
          "LAB"},
@@ -424,7 +422,8 @@ int command_lab(int argc, char **argv)
     if (command_parse(&argc, &argv, "list | start LAB [DIR] | check [DIR] | hint [N] [LAB] | grade CLASS",
                       "Exercises about distributed protocols: start one, check your work, grade a class.", entries,
                       &status)) {
-        char *absolute = page == NULL ? NULL : g_canonicalize_filename(page, NULL); /* check goes to another folder */
+        /* The check goes to another folder. */
+        g_autofree char *absolute = page == NULL ? NULL : g_canonicalize_filename(page, NULL);
         g_autofree char *all_pages = pages == NULL ? NULL : g_canonicalize_filename(pages, NULL);
         struct call call = {
             .what = argc > 1 ? argv[1] : NULL,
@@ -453,7 +452,6 @@ int command_lab(int argc, char **argv)
             status = command_fail(error);
         }
         g_clear_pointer(&call.labs, g_ptr_array_unref);
-        g_free(absolute);
     }
     return status;
 }
