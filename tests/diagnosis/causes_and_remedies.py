@@ -234,7 +234,7 @@ def test_every_format_has_the_same_diagnosis(folder):
     for name in "paused-leader", "later-cause":
         texts = [run(known(name), *more) for more in ([], ["-v"], ["--format=junit"], ["--report=p.html"])]
         texts += [run_on_terminal([ZKSIM, "run", known(name), *more], folder, NO_COLOR="1")[1] for more in ([], ["-v"])]
-        texts.append(Path(folder, "p.html").read_text())
+        texts.append(re.sub("</?b>", "", Path(folder, "p.html").read_text()))  # a label is bold there
         for sentence in diagnose(known(name))["sentence"].splitlines():
             for text in texts:
                 check(sentence in " ".join(html.unescape(text).split()), f"'{sentence}' is not in:\n{text[:5000]}")
