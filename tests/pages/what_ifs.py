@@ -38,7 +38,7 @@ def words_of_zxid(zxid):
 
 def state_of_server(line):
     """The role and the detail that go with a line of `show`."""
-    if vote := re.search(r"\((votes|quorum) for (\d+) with epoch (\d+), zxid (\w+)\)", line):
+    if vote := re.search(r", (votes|quorum) for (\d+) \(epoch (\d+), zxid (\w+)\)", line):
         return f"{vote[1]} for server-{vote[2]}", f"epoch {vote[3]}, zxid {words_of_zxid(int(vote[4], 16))}"
     state, leader, serves, epoch, logged = re.search(
         r", (looking|leading|following) ?(\d*)(, serving)?, epoch (\d+) .*\(logged (\w+)\)", line).groups()

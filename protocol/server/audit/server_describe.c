@@ -19,9 +19,9 @@ void server_describe(const struct node *node, struct text_builder *text)
         text_add_decimal(text, ((const struct server *)(const void *)node)->learner.leader);
     }
     if (status.vote.candidate != 0) {
-        text_add(text, status.vote.has_quorum ? " (quorum for " : " (votes for ");
+        text_add(text, status.vote.has_quorum ? ", quorum for " : ", votes for ");
         text_add_decimal(text, ((const struct server *)(const void *)node)->election.proposal.leader);
-        text_add(text, " with epoch ");
+        text_add(text, " (epoch ");
         text_add_decimal(text, status.vote.epoch);
         text_add(text, ", zxid ");
         text_add_hex(text, (uint64_t)status.vote.zxid);
