@@ -3,8 +3,8 @@
  * For each rule, the state holds the observations for each value of its key, sorted by key.  A lock that nobody
  * holds is dropped.
  *
- * Of `leads to`, it only remembers who waits; liveness.h judges that.  Linearizable models other than the register
- * are not monitored.
+ * Of `leads to`, it only remembers who waits; liveness.h judges that.  Of the linearizable models, only those
+ * with one value are monitored.
  */
 #include <inttypes.h>
 #include <string.h>
@@ -72,7 +72,7 @@ bool rule_can_be_followed(const struct bound_rule *rule)
         return false;
     }
     return rule->kind == RULE_AT_MOST || rule->kind == RULE_SAME || rule->kind == RULE_EXCLUDES ||
-           (rule->kind == RULE_LINEARIZABLE && strcmp(rule->model, "register") == 0);
+           (rule->kind == RULE_LINEARIZABLE && (strcmp(rule->model, "register") == 0 || rule->has_one_key));
 }
 
 /* ---- serialisation ---- */
@@ -257,11 +257,14 @@ static void observe(struct following *following, uint32_t node, const struct obs
 static void take_request(struct following *following, const struct happening *happening)
 {
     const struct bound_rule *rule = following->linearizable;
-    const int32_t functions[] = {
-        [REGISTER_READ] = rule->read, [REGISTER_WRITE] = rule->write, [REGISTER_CAS] = rule->cas};
-    for (enum register_function i = REGISTER_READ; i <= REGISTER_CAS; i++) {
+    const int32_t functions[] = {[REGISTER_READ] = rule->read,
+                                 [REGISTER_WRITE] = rule->write,
+                                 [REGISTER_CAS] = rule->cas,
+                                 [REGISTER_APPEND] = rule->append};
+    const struct bytes arguments = rule->has_one_key ? register_skip_argument(happening->octets) : happening->octets;
+    for (enum register_function i = REGISTER_READ; i <= REGISTER_APPEND; i++) {
         if (happening->request.opcode == functions[i]) {
-            register_ask(&following->register_state, happening->node, i, happening->octets);
+            register_ask(&following->register_state, happening->node, i, arguments);
         }
     }
 }

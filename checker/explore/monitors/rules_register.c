@@ -1,17 +1,52 @@
 #include "checker/explore/monitors/rules_register.h"
 
-#include "protocol/base/hash.h"
+/* A digest is a polynomial of the value's bytes, so that of a joined text follows from those of its parts. */
+#define DIGEST_PRIME ((UINT64_C(1) << 61) - 1)
+#define DIGEST_BASE UINT64_C(0x13c6ef372fe94f83)
+
+__extension__ typedef unsigned __int128 wide;
 
 static uint64_t bit(uint32_t request)
 {
     return UINT64_C(1) << request;
 }
 
-/* Returns 0 for a value that was never written.  A trailing zero byte is ignored. */
+static uint64_t multiply_add(uint64_t factor, uint64_t other, uint64_t addend)
+{
+    return (uint64_t)(((wide)factor * other + addend) % DIGEST_PRIME);
+}
+
+/* A trailing zero byte is no part of it. */
+static size_t length_of(struct bytes value)
+{
+    return bytes_is_null(value) ? 0 : strnlen((const char *)value.data, bytes_size(value));
+}
+
+/* Returns 0 for a value that was never written. */
 static uint64_t digest_of(struct bytes value)
 {
-    size_t length = bytes_is_null(value) ? 0 : strnlen((const char *)value.data, bytes_size(value));
-    return length == 0 ? 0 : hash_finish(hash_octets(HASH_START, value.data, length));
+    uint64_t digest = 0;
+    for (size_t i = 0, length = length_of(value); i < length; i++) {
+        digest = multiply_add(digest, DIGEST_BASE, value.data[i]);
+    }
+    return digest;
+}
+
+/* What a digest is multiplied by when this value is appended. */
+static uint64_t factor_of(struct bytes value)
+{
+    uint64_t factor = 1;
+    for (size_t i = length_of(value); i > 0; i--) {
+        factor = multiply_add(factor, DIGEST_BASE, 0);
+    }
+    return factor;
+}
+
+static uint64_t value_after(uint64_t value, const struct register_request *request)
+{
+    return request->function == REGISTER_READ     ? value
+           : request->function == REGISTER_APPEND ? multiply_add(value, request->factor, request->value)
+                                                  : request->value;
 }
 
 /* ---- serialisation ---- */
@@ -35,6 +70,8 @@ void register_write(const struct register_state *state, struct octet_writer *wri
         put_digest(writer, request->value);
         if (request->function == REGISTER_CAS) {
             put_digest(writer, request->expected);
+        } else if (request->function == REGISTER_APPEND) {
+            put_digest(writer, request->factor);
         }
     }
     put_number(writer, state->count);
@@ -57,6 +94,7 @@ void register_read(struct register_state *state, struct octet_reader *reader)
         request->function = *reader->at++;
         request->value = get_digest(reader);
         request->expected = request->function == REGISTER_CAS ? get_digest(reader) : 0;
+        request->factor = request->function == REGISTER_APPEND ? get_digest(reader) : 0;
     }
     state->count = (uint32_t)get_number(reader);
     for (uint32_t i = 0; i < state->count; i++) {
@@ -121,7 +159,7 @@ static void let_happen(struct register_state *into, struct register_possibility 
             bool is_read = other->function == REGISTER_READ;
             struct register_possibility next = one;
             next.happened |= bit(i);
-            next.value = is_read ? one.value : other->value;
+            next.value = value_after(one.value, other);
             if (i < REGISTER_NODES_MAX) {
                 next.result[i] = is_read ? one.value : 0;
             }
@@ -160,11 +198,9 @@ static void close_request(struct register_state *state, uint32_t request, bool h
 /* ---- what clients do
  * --------------------------------------------------------------------------------------------------- */
 
-/* Returns what follows the first argument. */
-static struct bytes rest_of(struct bytes arguments)
+struct bytes register_skip_argument(struct bytes arguments)
 {
-    size_t size = bytes_size(arguments),
-           first = bytes_is_null(arguments) ? 0 : strnlen((const char *)arguments.data, size);
+    size_t size = bytes_size(arguments), first = length_of(arguments);
     return first + 1 >= size ? bytes_null() : (struct bytes){arguments.data + first + 1, (int32_t)(size - first - 1)};
 }
 
@@ -177,9 +213,10 @@ void register_ask(struct register_state *state, uint32_t node, enum register_fun
     struct register_request request = {.is_open = true, .function = (uint8_t)function};
     if (function == REGISTER_CAS) {
         request.expected = digest_of(arguments);
-        arguments = rest_of(arguments);
+        arguments = register_skip_argument(arguments);
     }
     request.value = function == REGISTER_READ ? 0 : digest_of(arguments);
+    request.factor = function == REGISTER_APPEND ? factor_of(arguments) : 0;
     state->requests[node] = request;
     if (function == REGISTER_CAS) {
         struct register_state old;
@@ -194,7 +231,7 @@ void register_ask(struct register_state *state, uint32_t node, enum register_fun
 bool register_may_show_write(const struct register_state *state, uint32_t node)
 {
     if (node >= REGISTER_NODES_MAX || !state->requests[node].is_open ||
-        state->requests[node].function == REGISTER_WRITE) {
+        state->requests[node].function == REGISTER_WRITE || state->requests[node].function == REGISTER_APPEND) {
         return false;
     }
     bool is_written = false;

@@ -1,11 +1,12 @@
 /* rules_register.h -- Monitors `always linearizable register`: some order of all requests must explain every answer.
+ * One key of `kv` is such a register, to which clients can also append.
  *
  * The state is the set of possibilities that the register and the open requests may have reached.  An open request
  * takes effect when another answer needs it, and at the latest with its own (just-in-time linearization: Lowe,
  * "Testing for linearizability", 2017).
  *
  * A ghost is a write whose client got no answer or has ended; it may still take effect at any time.  Values are kept
- * as 64-bit digests.
+ * as 61-bit digests.
  */
 #ifndef CHECKER_EXPLORE_MONITORS_RULES_REGISTER_H
 #define CHECKER_EXPLORE_MONITORS_RULES_REGISTER_H
@@ -16,11 +17,12 @@
 #define REGISTER_REQUESTS_MAX 24U /* the open one of each node, by its index; then ghosts */
 #define REGISTER_POSSIBILITIES_MAX 64U
 
-enum register_function { REGISTER_READ, REGISTER_WRITE, REGISTER_CAS };
+enum register_function { REGISTER_READ, REGISTER_WRITE, REGISTER_CAS, REGISTER_APPEND };
 
 struct register_request {
     uint64_t value;    /* to be written */
     uint64_t expected; /* of a compare-and-set: it takes effect only then */
+    uint64_t factor;   /* of an append: for the digest of the earlier value */
     bool is_open;
     uint8_t function; /* enum register_function */
 };
@@ -45,6 +47,8 @@ void register_read(struct register_state *state, struct octet_reader *reader);
 
 /* Each argument ends with a zero byte, as plug-ins get them. */
 void register_ask(struct register_state *state, uint32_t node, enum register_function function, struct bytes arguments);
+/* Returns what follows the first argument. */
+struct bytes register_skip_argument(struct bytes arguments);
 /* Whether the answer to the node's open request could show a write: it is no write itself, and there has been one. */
 bool register_may_show_write(const struct register_state *state, uint32_t node);
 /* False if no order explains the answer. */

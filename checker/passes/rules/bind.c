@@ -40,6 +40,29 @@ static int32_t operation_of(const struct record *record, const struct bound_rule
     return rule_ignores(rule, operation) ? -1 : operation;
 }
 
+/* Only the plain forms count: `get KEY`, `put KEY VALUE` and `append KEY VALUE`, with a key that is not drawn. */
+static bool names_one_key(const struct record *record)
+{
+    g_autofree char *key = NULL;
+    bool does = !record_has_statement(record, STATEMENT_THEN_ASK);
+    for (struct scenario_line line = {0}; statements_next(record_statements(record), STATEMENT_ASK, &line);) {
+        g_autofree char *written = statement_written(&line);
+        const char *colon = strchr(written, ':');
+        g_auto(GStrv) requests = g_strsplit(colon == NULL ? "" : colon + 1, ",", -1);
+        for (char **request = requests; does && *request != NULL; request++) {
+            g_auto(GStrv) words = g_strsplit(g_strstrip(*request), " ", -1);
+            const bool reads = g_strcmp0(words[0], "get") == 0;
+            does = (reads || g_strcmp0(words[0], "put") == 0 || g_strcmp0(words[0], "append") == 0) &&
+                   g_strv_length(words) == (reads ? 2 : 3) && strpbrk(words[1], "$|") == NULL &&
+                   (key == NULL || strcmp(key, words[1]) == 0);
+            if (does && key == NULL) {
+                key = g_strdup(words[1]);
+            }
+        }
+    }
+    return does && key != NULL;
+}
+
 static void bind_line(const struct record *record, struct scenario_line *line, struct bound_rules *rules)
 {
     if (rules->count == RULES_MAX) {
@@ -71,9 +94,11 @@ static void bind_line(const struct record *record, struct scenario_line *line, s
     g_strlcpy(bound->model, has_model ? rule.other.text : "", sizeof bound->model);
     bound->observation = rules_number_of(record, WORD_OBSERVATION, rule.observation.text);
     bound->other = has_model ? -1 : rules_number_of(record, WORD_OBSERVATION, rule.other.text);
-    bound->read = operation_of(record, bound, "read");
-    bound->write = operation_of(record, bound, "write");
-    bound->cas = operation_of(record, bound, "cas");
+    bound->has_one_key = rule.kind == RULE_LINEARIZABLE && strcmp(bound->model, "kv") == 0 && names_one_key(record);
+    bound->read = operation_of(record, bound, bound->has_one_key ? "get" : "read");
+    bound->write = operation_of(record, bound, bound->has_one_key ? "put" : "write");
+    bound->cas = bound->has_one_key ? -1 : operation_of(record, bound, "cas");
+    bound->append = bound->has_one_key ? operation_of(record, bound, "append") : -1;
     bound->field = rules_field_of(record, bound->observation, rule.field.text);
     bound->key = rules_field_of(record, bound->observation, rule.key.text);
     bound->other_key = rules_field_of(record, bound->other, rule.key.text);

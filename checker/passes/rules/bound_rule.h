@@ -15,10 +15,11 @@ struct bound_rule {
     uint32_t most;
     int64_t within_ns;
     int32_t observation, other;
-    int32_t field, key;       /* which value of the observation; -1: none */
-    int32_t other_key;        /* the field of that name in the other observation */
-    int32_t read, write, cas; /* linearizable register: the numbers of these operations; -1: none, or it is ignored */
-    struct rule_name role;    /* this and the next three are those of struct rule */
+    int32_t field, key;               /* which value of the observation; -1: none */
+    int32_t other_key;                /* the field of that name in the other observation */
+    bool has_one_key;                 /* the model is `kv`, and all users name the same key */
+    int32_t read, write, cas, append; /* of a register or of that key: their numbers; -1: none, or it is ignored */
+    struct rule_name role;            /* this and the next three are those of struct rule */
     bool is_some, needs_silent_rest;
     struct rule_quorum quorums[RULE_QUORUMS_MAX];
     uint32_t quorum_count;
