@@ -156,7 +156,7 @@ static char *find_folder(struct scenario_line *line, const char *name)
 }
 
 /* Returns the absolute path in a new string, or NULL after a failure. */
-static char *find_file(struct scenario_line *line)
+static char *find_file(struct scenario_line *line, const struct scenario_plugins *plugins)
 {
     g_autofree char *name = program_line_file(line->raw);
     g_auto(GStrv) words = NULL;
@@ -168,10 +168,14 @@ static char *find_file(struct scenario_line *line)
     if (find_parts(line->raw, &parts) && parts.is_java) {
         return find_folder(line, name);
     }
-    g_autofree char *path = OWN_CODE->protocol_path_find(line->file, name);
-    if (path != NULL && (g_str_has_suffix(path, ".java") || g_str_has_suffix(path, ".class"))) {
+    /* A lab's own programs follow the student's into Java. */
+    g_autofree char *path =
+        OWN_CODE->exec_has_java(plugins->program) ? OWN_CODE->protocol_path_find_translation(line->file, name) : NULL;
+    path = path != NULL ? path : OWN_CODE->protocol_path_find(line->file, name);
+    if (path != NULL && g_str_has_suffix(path, ".class")) {
         line_fail(line, line->next,
-                  "a Java program is a jar, or a class path with the name of a compiled class; see 'zksim try --help'");
+                  "a Java program is a source file, a jar, or a class path with the name of a compiled class; see "
+                  "'zksim try --help'");
         return NULL;
     }
     if (path == NULL || exec_is_command(path)) {
@@ -229,7 +233,7 @@ void scenario_parse_program(struct scenario_line *line, struct scenario *scenari
     } else if (line_peek(line) == NULL) {
         line_take(line, "a program, such as counter.py or app.jar");
     }
-    g_autofree char *path = line->failed ? NULL : find_file(line);
+    g_autofree char *path = line->failed ? NULL : find_file(line, plugins);
     if (path == NULL) {
         return;
     }

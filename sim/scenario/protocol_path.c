@@ -86,16 +86,28 @@ static void tell_once(const char *name, const char *path)
     }
 }
 
-char *protocol_path_in_python(const char *name)
+char *protocol_path_translate(const char *name)
 {
-    return g_str_has_suffix(name, ".c") ? g_strdup_printf("%.*spy", (int)strlen(name) - 1, name) : NULL;
+    if (g_str_has_suffix(name, ".c")) {
+        return g_strdup_printf("%.*spy", (int)strlen(name) - 1, name);
+    }
+    if (!g_str_has_suffix(name, ".py") || strchr(name, '/') != NULL) {
+        return NULL;
+    }
+    GString *class = g_string_new(NULL);
+    for (const char *at = name, *end = name + strlen(name) - strlen(".py"); at < end; at++) {
+        if (*at != '-' && *at != '_') {
+            g_string_append_c(class, at == name || at[-1] == '-' || at[-1] == '_' ? g_ascii_toupper(*at) : *at);
+        }
+    }
+    return g_string_free(g_string_append(class, ".java"), FALSE);
 }
 
 char *protocol_path_find_translation(const char *file, const char *name)
 {
     g_autofree char *above = g_path_get_dirname(file);
-    g_autofree char *folder = g_build_filename(above, "python", NULL);
-    g_autofree char *translated = protocol_path_in_python(name);
+    g_autofree char *folder = g_build_filename(above, g_str_has_suffix(name, ".c") ? "python" : "java", NULL);
+    g_autofree char *translated = protocol_path_translate(name);
     return translated == NULL ? NULL : file_in(folder, translated);
 }
 
@@ -130,7 +142,7 @@ static char *find_command(const char *file, const char *command, const char *fol
 
 char *protocol_path_find(const char *file, const char *name)
 {
-    g_autofree char *translated = strchr(name, '/') == NULL ? protocol_path_in_python(name) : NULL;
+    g_autofree char *translated = strchr(name, '/') == NULL ? protocol_path_translate(name) : NULL;
     char *path = look_for(file, name);
     path = path == NULL && translated != NULL ? look_for(file, translated) : path;
     g_autofree char *folder = NULL;

@@ -20,12 +20,12 @@ char *protocol_path_find(const char *file, const char *name);
 /* Looks only beside `file` and in the library.  The working directory may be a student's, who must not choose a test. */
 char *protocol_path_find_fixed(const char *file, const char *name);
 
-/* Returns "echo.py" for "echo.c" in a new string, and NULL for a name with another ending.
+/* Returns "echo.py" for "echo.c", and "MasterWorkers.java" for "master-workers.py", in a new string; or else NULL.
  *
- * The scenarios of a lab serve both languages.  So protocol_path_find() takes that file if the C file is missing. */
-char *protocol_path_in_python(const char *name);
+ * The scenarios of a lab serve both of its languages.  So protocol_path_find() takes that file if the other is missing. */
+char *protocol_path_translate(const char *name);
 
-/* Returns the path of python/start/NAME.py beside `file` for the name start/NAME.c in a new string, or NULL. */
+/* Returns the path of that file in the folder python/ or java/ beside `file` in a new string, or NULL. */
 char *protocol_path_find_translation(const char *file, const char *name);
 
 /* Returns a scenario as it has to be written to `file`, in a new string.  `text` names its protocol from

@@ -76,7 +76,8 @@
     X(PROGRAM, "program", scenario_parse_program, .duty = DUTY_PROGRAM, .shrinking = SHRINKING_REWRITTEN,              \
       .honour[ENGINE_STATES] = HONOUR_NO, .flags = LINE_REPEATS,                                                       \
       .syntax = "program [N] [as NAME] [VARIABLE=VALUE...] FILE [ARGUMENT...]",                                        \
-      .help = "runs instances of a Python file or a jar, or with `java OPTION... CLASS` of a class; `$ZKSIM_HOSTS` "   \
+      .help = "runs instances of a Python or Java file or a jar, or with `java OPTION... CLASS` of a class; "          \
+              "`$ZKSIM_HOSTS` "                                                                                        \
               "is its connect string")                                                                                 \
     X(INSPECT, "inspect", scenario_parse_inspect, .duty = DUTY_CHECK, .honour[ENGINE_STATES] = HONOUR_NO,              \
       .syntax = "inspect [without CHECK...] [accepting EXCEPTION...]",                                                 \

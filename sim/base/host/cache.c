@@ -23,7 +23,7 @@ static const char *const folders[CACHE_PARTS] = {
 /* The names that zksim makes.  Anything else may be a user's file. */
 static const char *const patterns[CACHE_PARTS] = {
     [CACHE_COMPILED] = HEX("24") "([.]s?o)?|java-[0-9]+-" HEX("12") "-" HEX("16"),
-    [CACHE_CLASSES] = HEX("16"),
+    [CACHE_CLASSES] = HEX("16") "|" HEX("64"),
     [CACHE_REPEATABLE] = HEX("64"),
     [CACHE_OUTPUT] = ".+-" HEX("10") "[.]txt",
     [CACHE_REVISIONS] = HEX("40") "|" HEX("64"),

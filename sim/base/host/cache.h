@@ -9,7 +9,7 @@
 
 enum cache_part {
     CACHE_COMPILED,   /* protocols in C, and the Java host */
-    CACHE_CLASSES,    /* rewritten; ClassCache.java writes them */
+    CACHE_CLASSES,    /* those that ClassCache.java has rewritten, and those of Java sources */
     CACHE_REPEATABLE, /* runs that have passed the check of determinism */
     CACHE_OUTPUT,     /* of copies that ended early */
     CACHE_REVISIONS,  /* guard's bases */

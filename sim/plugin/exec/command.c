@@ -60,7 +60,7 @@ bool exec_command_of(const struct plugin_program *program, struct exec_command *
         return exec_supervisor->admit(program, command, error);
     }
     if (exec_has_java(program)) {
-        return exec_java_command(program, command, error);
+        return exec_java_command(program, command, NULL, error);
     }
     if (!exec_is_command(path)) {
         return python_command(program, command, error);

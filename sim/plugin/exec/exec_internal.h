@@ -35,9 +35,6 @@ static inline struct exec_program *exec_of(const struct plugin_program *program)
 /* command.c: finds out what to start. */
 bool exec_command_of(const struct plugin_program *program, struct exec_command *command, GError **error);
 
-/* java_command.c: the same for Java programs. */
-bool exec_java_command(const struct plugin_program *program, struct exec_command *command, GError **error);
-
 /* table.c: takes the names, the abilities and the layout of the log from exec->table. */
 bool exec_read_table(struct exec_program *exec, struct plugin_program *program, GError **error);
 

@@ -13,7 +13,11 @@
 
 #define JDK_PROGRAM_HOST "zksim.host.Host"
 
+/* With these, a JVM fits into the address space that a grader allows. */
+#define JDK_SMALL_OPTIONS "-Xmx512m", "-XX:CompressedClassSpaceSize=128m"
+
 struct jdk {
+    char *home;
     char *java;       /* the program */
     char *name;       /* such as "Debian JDK 17.0.15" */
     unsigned release; /* such as 17 */
@@ -27,6 +31,12 @@ void jdk_set_sources(char *folder);
 /* Returns the same one in each call, or NULL with an error of the domain PROGRAM_ERROR.  A full disk or another
  * limit of the machine ends this process. */
 const struct jdk *jdk_get(GError **error);
+
+/* Makes jdk_get() return the JDK and the results that another process has got from it. */
+bool jdk_adopt(const char *home, const char *results, GError **error);
+
+/* Returns zksim's environment in a new array, without what would give a JVM other options or another encoding. */
+char **jdk_environment(void);
 
 /* Returns the words that start a host, whose first argument is `results`.  The caller adds the others. */
 GStrvBuilder *jdk_begin_command(const struct jdk *jdk, const char *main_class);

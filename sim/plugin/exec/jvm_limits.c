@@ -8,6 +8,7 @@
 #include "sim/base/host/child.h"
 #include "sim/base/host/status.h"
 #include "sim/base/text/quantity.h"
+#include "sim/plugin/contain.h"
 
 #define MIB (INT64_C(1) << 20)
 #define GIB (INT64_C(1) << 30)
@@ -76,9 +77,14 @@ static _Noreturn void fail(enum limit limit)
 void jvm_limits_check(const char *words)
 {
     for (size_t i = 0; i < G_N_ELEMENTS(signs); i++) {
-        if (strstr(words, signs[i].words) != NULL) {
-            fail(signs[i].limit);
+        if (strstr(words, signs[i].words) == NULL) {
+            continue;
         }
+        /* A lab's tests need a small part of the heap, so the student's code has failed, and not the machine. */
+        if (contain_is_in_lab() && (signs[i].limit == LIMIT_HEAP || signs[i].limit == LIMIT_ARRAY)) {
+            return;
+        }
+        fail(signs[i].limit);
     }
     /* A JVM does not say why it cannot open the host's classes.  It raises its soft limit itself. */
     bool lacks_host =
