@@ -68,6 +68,7 @@ bool point_plan_read(struct point_plan *plan, const struct scenario *scenario, c
         explore_gives(words, BUDGET_RESTARTS) ? take_budget(&rest, BUDGET_RESTARTS) : BUDGET_UNLIMITED;
     plan->depth = words->depth == 0 && plan->has_defaults ? 1 : words->depth;
     rest.time_ns = rest.depth = rest.resets_on = 0;
+    *rest.faults_on = '\0';
     rest.spares_clients = rest.gives_crashes_on = rest.ends_faults = false;
     rest.search = words->search == EXPLORE_SEARCH_REPLAY ? EXPLORE_SEARCH_AUTO : words->search;
     g_autoptr(GPtrArray) items = explore_plan_items(&rest);
