@@ -243,6 +243,25 @@ static void find_absences(const struct story *story, GArray *touches)
     }
 }
 
+/* A node that gives a stale answer has missed something, perhaps long before and without a lost message. */
+static void find_what_was_missed(const struct story *story, GArray *touches)
+{
+    const struct diagram_row *answer = NULL;
+    for (guint i = 0; story->finding != NULL && i < story->finding->evidence->len; i++) {
+        const struct evidence *evidence = finding_evidence_at(story->finding, i);
+        for (guint k = 0; evidence->is_blamed && evidence->part == PART_REQUEST && k < story->slide->rows->len; k++) {
+            answer = diagram_row_at(story->slide, k)->rank == RANK_HARM ? diagram_row_at(story->slide, k) : answer;
+        }
+    }
+    for (guint i = 0; answer != NULL && i < story->slide->rows->len; i++) {
+        struct diagram_row meanwhile = *diagram_row_at(story->slide, i);
+        meanwhile.from = answer->from;
+        if (meanwhile.rank == RANK_EVIDENCE && meanwhile.kind != DIAGRAM_BAND && meanwhile.seq < answer->seq) {
+            add_touch(story, touches, &meanwhile, in_force(story, cuts_off, &meanwhile), RANK_EVIDENCE);
+        }
+    }
+}
+
 /* ---- drawing ---- */
 
 struct diagram_row *story_keep_fault(struct story *story, const struct fault_row *fault, int rank)
@@ -293,6 +312,7 @@ void story_add_bands(struct story *story)
         }
     }
     find_absences(story, touches);
+    find_what_was_missed(story, touches);
     g_array_sort(touches, compare_touches);
     for (guint i = 0; i < touches->len && bands < BANDS_MAX; i++) {
         const struct touch *touch = &g_array_index(touches, struct touch, i);

@@ -262,6 +262,9 @@ uint64_t story_seq_of(const struct story *story, const struct evidence *evidence
                                                         : 0;
     }
     const struct operation_row *row = story_cited(story, evidence);
+    if (evidence->part == PART_REQUEST && evidence->is_blamed) {
+        return story_seq_of_answer(story, row);
+    }
     return row->server >= 0 && row->returned_ns != RECORD_NEVER ? row->returned_seq : row->invoked_seq;
 }
 

@@ -252,6 +252,12 @@ void story_keep_request(struct story *story, const struct operation_row *request
     keep_as(story, reply, result, rank);
 }
 
+uint64_t story_seq_of_answer(const struct story *story, const struct operation_row *request)
+{
+    const struct message_row *sent, *reply = find_reply(story, request, &sent);
+    return reply != NULL ? reply->seq : request->returned_seq;
+}
+
 /* The last update of the request's key that had succeeded before it began.  Either word of an update may be the key. */
 static const struct operation_row *last_update(const struct story *story, const struct operation_row *request)
 {

@@ -172,6 +172,9 @@ const struct operation_row *story_cited(const struct story *story, const struct 
 /* The number of the row that stands for a piece of evidence; of an operation that is its answer, if it has one. */
 uint64_t story_seq_of(const struct story *story, const struct evidence *evidence);
 
+/* The number of the row that shows the answer to a request of an own protocol. */
+uint64_t story_seq_of_answer(const struct story *story, const struct operation_row *request);
+
 /* The last message that arrived until then on a channel other than the clients', from `sender` unless that is -1. */
 const struct message_row *story_last_arrival(const struct story *story, int32_t sender, struct story_point at);
 

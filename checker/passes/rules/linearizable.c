@@ -7,6 +7,7 @@
 #include "checker/history/requests.h"
 #include "checker/passes/rules/model_fit.h"
 #include "checker/passes/rules/rules.h"
+#include "protocol/wire/jute.h"
 
 /* The limit counts work, about twenty seconds of it, because a verdict must be the same on a busy machine. */
 #define READINGS_MAX 100000U
@@ -135,6 +136,41 @@ static struct foreign_event event_of(const struct record *record, const struct m
     return event;
 }
 
+static const struct operation_row *cited_at(const struct history *history, const struct verdict_on_history *verdict,
+                                            const struct judge_finding *finding, uint32_t index)
+{
+    uint32_t row = verdict->history->places[finding->operations[index]].invoked_line - 1;
+    return row < history->record->operations->len ? operation_at(history, row) : NULL;
+}
+
+static bool is_done(const struct record *record, const struct operation_row *row, const char *operation)
+{
+    g_autofree char *name = row == NULL ? NULL : record_word(record, WORD_OPERATION, row->opcode);
+    return g_strcmp0(name, operation) == 0 && row->outcome == OUTCOME_OK;
+}
+
+/* Sequential consistency allows a stale answer.  But where no order explains the answers, it is the place to look. */
+static bool is_stale(const struct history *history, const struct verdict_on_history *verdict,
+                     const struct judge_finding *finding, const struct operation_row *get)
+{
+    const struct record *record = history->record;
+    const struct bytes shown = record_octets(record, get->result_data);
+    uint64_t shown_from = bytes_size(shown) == 0 ? 0 : UINT64_MAX, replaced_from = 0;
+    for (uint32_t i = 0; i < finding->operation_count && is_done(record, get, "get"); i++) {
+        const struct operation_row *put = cited_at(history, verdict, finding, i);
+        if (!is_done(record, put, "put") ||
+            !bytes_equal(record_octets(record, put->path), record_octets(record, get->path))) {
+            continue;
+        }
+        if (bytes_equal(record_octets(record, put->data), shown)) {
+            shown_from = put->returned_seq;
+        } else if (put->returned_seq < get->invoked_seq) {
+            replaced_from = MAX(replaced_from, put->invoked_seq);
+        }
+    }
+    return shown_from < replaced_from;
+}
+
 /* As they were invoked; where time does not count, one user after the other. */
 static void tell(struct history *history, struct report *report, const struct verdict_on_history *verdict,
                  const struct judge_finding *finding)
@@ -143,9 +179,13 @@ static void tell(struct history *history, struct report *report, const struct ve
     int32_t users = is_by_user ? (int32_t)history->record->nodes->len : 1;
     for (int32_t user = 0; user < users; user++) {
         for (uint32_t i = 0; i < finding->operation_count; i++) {
-            uint32_t row = verdict->history->places[finding->operations[i]].invoked_line - 1;
-            if (row < history->record->operations->len && (!is_by_user || operation_at(history, row)->client == user)) {
-                rules_tell_request(report->finding, row);
+            const struct operation_row *row = cited_at(history, verdict, finding, i);
+            if (row == NULL || (is_by_user && row->client != user)) {
+                continue;
+            }
+            rules_tell_request(report->finding, (guint)(row - operation_at(history, 0)));
+            if (is_by_user && is_stale(history, verdict, finding, row)) {
+                finding_blame(report->finding, "stale");
             }
         }
     }
