@@ -18,6 +18,7 @@ struct diagram_choice {
     int64_t zxid;      /* only what concerns it; 0: everything */
     int64_t operation; /* only what concerns that operation, by id; 0: everything */
     bool with_pings;   /* pings and votes too */
+    bool without_zab;  /* nothing that passes only among ZooKeeper's servers, or that they observe */
     bool with_changes; /* of plug-ins' variables too */
     guint rows_max;
     int64_t keep_ns; /* of too many rows those around this time are kept; 0: the first ones */

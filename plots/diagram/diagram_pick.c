@@ -37,6 +37,9 @@ static bool is_in_window(const struct picker *picker, int64_t time_ns)
 
 static bool is_wanted_message(const struct picker *picker, const struct message_row *row)
 {
+    if (picker->choice->without_zab && (row->channel == CHANNEL_QUORUM || row->channel == CHANNEL_ELECTION)) {
+        return false;
+    }
     const struct language *language = channel_language((enum channel)row->channel);
     bool wants_all = picker->zxid == 0 && picker->client < 0;
     if (wants_all || language->numbers == NULL) {
@@ -158,6 +161,7 @@ static void pick_observations(struct picker *picker)
     for (guint i = 0; i < record->observations->len; i++) {
         const struct observation_row *seen = &g_array_index(record->observations, struct observation_row, i);
         if (is_in_window(picker, seen->time_ns) && picker->is_chosen[seen->node] &&
+            !(picker->choice->without_zab && record_node_at(record, seen->node)->is_server) &&
             is_telling(picker, &seen->observation)) {
             char *words = diagram_describe_observation(record, &seen->observation);
             struct diagram_row row = {DIAGRAM_NOTE, seen->time_ns, seen->seq, seen->node, -1, .label = words};

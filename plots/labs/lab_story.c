@@ -10,12 +10,13 @@
 #include "plots/slide/slide.h"
 #include "plots/story/diagnosis_text.h"
 #include "plots/story/program_text.h"
+#include "sim/base/text/plural.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/record/queries.h"
 #include "sim/world/fault.h"
 
 #define WIDTH 100
-#define END_ROWS 12U
+#define END_ROWS 24U
 
 static void add_names(GString *out, const char *what, const struct program_names *names, uint64_t unused,
                       const char *never)
@@ -131,11 +132,28 @@ static void add_slide(GString *out, const struct finding *original, const struct
     }
 }
 
-/* The last things that happened show what went on when the run ended or was stopped. */
-static void add_end(GString *out, const struct record *record)
+/* In a flood, they show which exchange repeats, and which answer never comes. */
+static void add_counts(GString *out, const struct program_names *names, const struct record *record)
 {
-    const struct diagram_choice choice = {
-        .until_ns = RECORD_NEVER, .rows_max = END_ROWS, .keep_ns = MAX(record->run.simulated_ns, 1)};
+    g_autofree guint *counts = g_new0(guint, names->count + 1);
+    for (guint i = 0; i < record->messages->len; i++) {
+        const struct message_row *row = &g_array_index(record->messages, struct message_row, i);
+        int index = program_find(names, diagram_name_message(record, row));
+        counts[index < 0 ? names->count : (uint32_t)index]++;
+    }
+    for (uint32_t i = 0; i < names->count; i++) {
+        g_string_append_printf(out, "%s'%s' %s%s", i == 0 ? "\nIn its first part, the nodes sent " : ", ",
+                               names->items[i], COUNTED(counts[i], "time"), i + 1 == names->count ? ".\n" : "");
+    }
+}
+
+/* The last things that happened show what went on when the run ended or was stopped. */
+static void add_end(GString *out, const struct scenario *scenario, const struct record *record)
+{
+    const struct diagram_choice choice = {.until_ns = RECORD_NEVER,
+                                          .without_zab = scenario->plugins.program != NULL,
+                                          .rows_max = END_ROWS,
+                                          .keep_ns = MAX(record->run.simulated_ns, 1)};
     struct diagram *diagram = diagram_new(record, &choice, NULL);
     if (diagram != NULL && diagram->rows->len > 0) {
         g_string_append(out, record->run.finished ? "\nThe end of the run:\n" : "\nA part of the run:\n");
@@ -163,6 +181,9 @@ static void add_story(GString *out, const struct lab_failure *failure, const str
     if (failure->scenario->title != NULL && *failure->scenario->title != '\0') {
         g_string_append_printf(out, "The scenario: %s\n\n", failure->scenario->title);
     }
+    if (failure->added != NULL) {
+        g_string_append_printf(out, "The search has added these faults to it:\n%s\n", failure->added);
+    }
     if (failure->reason != NULL) {
         g_string_append(out, failure->reason);
         add_warnings(out, record);
@@ -178,7 +199,10 @@ static void add_story(GString *out, const struct lab_failure *failure, const str
     } else {
         g_string_append(out,
                         failure->reason == NULL ? "A rule was violated, but not when the run was repeated.\n" : "");
-        add_end(out, record);
+        if (!is_whole && failure->scenario->plugins.program != NULL) {
+            add_counts(out, &failure->scenario->plugins.program->messages, record);
+        }
+        add_end(out, failure->scenario, record);
     }
     if (is_whole && failure->scenario->plugins.program != NULL && !has_programs) {
         g_autoptr(GString) remarks = g_string_new(NULL);
@@ -190,9 +214,22 @@ static void add_story(GString *out, const struct lab_failure *failure, const str
     if (is_whole) { /* `zksim run` has no limit of events */
         g_string_append_printf(out, "\nTo see %s run again, in the folder of your file:\n  %s\n",
                                is_smaller ? "the original" : "that", failure->repeat);
+    }
+    if (is_whole && failure->added == NULL) {
         g_string_append_printf(out, "To change its faults in a browser:\n  zksim debug%s --web\n",
                                failure->repeat + strlen("zksim run"));
     }
+}
+
+void lab_story_add_path(GString *out, const struct record *record)
+{
+    const struct finding *finding = main_finding(record, NULL);
+    if (finding == NULL) {
+        g_string_append(out, "A rule was violated, but not when the path was repeated.\n");
+        return;
+    }
+    add_violation(out, finding, NULL);
+    add_slide(out, finding, NULL);
 }
 
 static char *summarise(const struct lab_failure *failure, const struct record *record)

@@ -9,4 +9,7 @@
 void lab_story_fill(struct lab_result *result, const struct lab_failure *failure, const struct record *record,
                     const struct diagnosis *diagnosis, uint64_t armed);
 
+/* Tells the replay of a path that a search has found. */
+void lab_story_add_path(GString *out, const struct record *record);
+
 #endif

@@ -82,7 +82,7 @@ static const struct workload_info infos[] = {
      .recipe = &recipe_double_barrier},
     {.name = "master-worker",
      .description = "the application from the ZooKeeper book: clients 1 and 2 compete to be master, the last client "
-                    "submits tasks, and the others work",
+                    "submits tasks, and the others work; `master`, `workers` and `any worker` are then targets",
      .path = "/office",
      .parameters = BIT(CLIENTS) | BIT(THINK) | BIT(HOLD) | BIT(SIZE),
      .defaults = {[PARAMETER_THINK] = 1000 * MS, [PARAMETER_HOLD] = 200 * MS, [PARAMETER_SIZE] = 20},

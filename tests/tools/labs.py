@@ -6,7 +6,7 @@ mistakes   each patch in mistakes/ fails the tests after `Fails:`, and no other 
 solutions  solution/, alternative/ and each patch in variants/ get all points on each range of seeds
 mutants    which changes of one line, among the lines that the solution adds to start/, keep all points
 
-The submissions stay in build/labs/LAB/, ready for `zksim lab check`; those in Python stay in its folder python/.
+The submissions stay in build/labs/LAB/, ready for `zksim lab check`; translations stay in its folder python/ or java/.
 The status is 1 if a mistake or a solution gets other points than it should.
 """
 import argparse
@@ -42,19 +42,23 @@ def file_of(lab):
     return ini["lab"]["file"]
 
 
+def language_of(lab):
+    return {".py": "python", ".java": "java"}.get(pathlib.Path(file_of(lab)).suffix, "c")
+
+
 def part_of(lab, options):
     """Where a lab has the files of the chosen language."""
-    return lab / "python" if options.language == "python" and not file_of(lab).endswith(".py") else lab
+    return lab if options.language in ("c", language_of(lab)) else lab / options.language
 
 
 def has_language(lab: pathlib.Path, options: argparse.Namespace) -> bool:
-    return options.language == "python" if file_of(lab).endswith(".py") else part_of(lab, options).is_dir()
+    return options.language == language_of(lab) or (lab / options.language).is_dir()
 
 
 def copy_of(options, lab, origin, name):
-    """A scenario that `origin` lacks comes from the solution.  One that python/ lacks comes from the folders for C."""
+    """A scenario that `origin` lacks comes from the solution.  One that a translation lacks comes from the original."""
     folder = BUILT / part_of(lab, options).relative_to(lab.parent) / name
-    ignored = shutil.ignore_patterns("*.[ch]") if options.language == "python" else None
+    ignored = None if part_of(lab, options) == lab else shutil.ignore_patterns("*.py" if language_of(lab) == "python" else "*.[ch]")
     shutil.rmtree(folder, ignore_errors=True)
     for source in ("solution", origin):
         for files in (lab / source, part_of(lab, options) / source):
@@ -195,7 +199,7 @@ def main():
     parser.add_argument("zksim")
     parser.add_argument("measure", choices=measures)
     parser.add_argument("labs", nargs="*", metavar="LAB", help="a number or a folder (default: all)")
-    parser.add_argument("--language", choices=["c", "python"], default="c", help="without LAB, the labs that have it")
+    parser.add_argument("--language", choices=["c", "python", "java"], default="c", help="without LAB, the labs that have it")
     parser.add_argument("--only", type=lambda text: text.split(","), help="names of submissions, or lines of mutants, with commas between them")
     parser.add_argument("--first-labs", type=int, help="only so many of the labs (default: all)")
     parser.add_argument("--ranges", type=int, default=1, help="so many ranges of seeds")
@@ -209,7 +213,7 @@ def main():
         parser.error("mutants are made only of C")
     labs = [find_lab(name) for name in options.labs] or [lab for lab in sorted(ROOT.glob("scenarios/labs/[0-9]*")) if has_language(lab, options)]
     if lacking := [lab.name for lab in labs if not part_of(lab, options).is_dir()]:
-        parser.error(f"{lacking[0]} has no folder python/")
+        parser.error(f"{lacking[0]} has no folder {options.language}/")
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         return not all([measures[options.measure](options, lab, pool) for lab in labs[:options.first_labs]])
 

@@ -199,7 +199,7 @@ static bool is_limit(const char *end)
 
 static void read_exploration(struct bytes json, command_answer *answer)
 {
-    static const char *const ends[ANSWERED_OTHER_END] = {NULL, "complete", "states", "depth", "time"};
+    static const char *const ends[ANSWERED_OTHER_END] = {NULL, "complete", "states", "steps", "depth", "time"};
     g_autofree char *end = json_get_text(json, "end_reason");
     while (answer->explore.end < ANSWERED_OTHER_END && g_strcmp0(end, ends[answer->explore.end]) != 0) {
         answer->explore.end++;

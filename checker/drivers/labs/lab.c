@@ -146,7 +146,7 @@ const struct lab *lab_named(GPtrArray *labs, const char *text, GError **error)
     if (!is_lab) {
         g_set_error(error, USAGE_ERROR, 0, "--lab '%s': a lab's number or a folder with lab.ini is needed", text);
     } else if (lab != NULL) {
-        for (struct lab *version = lab; version != NULL; version = version->in_python) {
+        for (struct lab *version = lab; version != NULL; version = version->translation) {
             version->is_copy = true;
         }
         g_ptr_array_add(labs, lab);
@@ -154,7 +154,7 @@ const struct lab *lab_named(GPtrArray *labs, const char *text, GError **error)
     return lab;
 }
 
-/* The first whose file is in the present folder; NULL: none.  A file in Python counts only if no lab has its own. */
+/* The first whose file is in the present folder; NULL: none.  A translated file counts only if no lab has its own. */
 static const struct lab *first_here(const GPtrArray *labs)
 {
     const struct lab *found = NULL;
@@ -171,8 +171,9 @@ static const struct lab *first_here(const GPtrArray *labs)
 
 static bool lies_in(const struct lab *lab)
 {
-    g_autofree char *python = g_build_filename(lab->folder, "python", NULL);
-    return is_same_folder("..", lab->folder) || is_same_folder("..", python);
+    g_autofree char *translated =
+        g_build_filename(lab->folder, lab->translation == NULL ? NULL : lab_language(lab->translation), NULL);
+    return is_same_folder("..", lab->folder) || is_same_folder("..", translated);
 }
 
 /* Whether the present folder has the name that `lab start` gives it, or lies in the lab's own. */
@@ -221,7 +222,8 @@ const struct lab *lab_of_folder(const GPtrArray *labs, GError **error)
     }
     lab = choose_among_alike(labs, lab, error);
     bool is_below_lab = g_file_test("../lab.ini", G_FILE_TEST_EXISTS) ||
-                        (is_same_folder("..", "../../python") && g_file_test("../../lab.ini", G_FILE_TEST_EXISTS));
+                        ((is_same_folder("..", "../../python") || is_same_folder("..", "../../java")) &&
+                         g_file_test("../../lab.ini", G_FILE_TEST_EXISTS));
     bool is_in_copy = lab != NULL && (g_file_test("lab.ini", G_FILE_TEST_EXISTS) || (is_below_lab && !lies_in(lab)));
     if (is_in_copy) {
         fprintf(stderr,

@@ -7,7 +7,7 @@
  *   lab_ini.c     reads one lab             lab_trial.c   runs one test, and with it the student's code
  *   lab.c         finds the lab that is meant   lab_judge.c   turns the results into points
  *   lab_start.c   gives a student the files     lab_watch.c   checks again after each change
- *   lab_language.c  chooses between C and Python
+ *   lab_language.c  chooses between C, Python and Java
  */
 #ifndef CHECKER_DRIVERS_LABS_LAB_H
 #define CHECKER_DRIVERS_LABS_LAB_H
@@ -23,6 +23,7 @@ struct lab_part {
     char *frame;      /* what the student began the scenario with; NULL: the scenario is the lab's */
     char *stricter;   /* the lab's scenario that runs instead, with the student's faults; NULL: there is none */
     bool explores;    /* all orders of events; there are no seeds */
+    bool replays;     /* each seed is run again with faults at its points (lab_replay.h) */
     bool is_fallback; /* it runs only if another scenario of the test never did what it tells */
     char *extra;      /* it runs only if --with has this name; NULL: always */
     uint64_t first_seed, last_seed;
@@ -39,6 +40,8 @@ struct lab_test {
     bool is_explained_last; /* it needs the work for a later test, so the student begins with that */
 };
 
+enum lab_language { LAB_C, LAB_PYTHON, LAB_JAVA, LAB_LANGUAGES };
+
 struct lab {
     uint64_t number; /* 0: the name of a copy's folder has none */
     char *folder, *title, *file;
@@ -50,8 +53,9 @@ struct lab {
     bool is_copy;     /* it is not installed */
     GPtrArray *tests; /* struct lab_test */
 
-    struct lab *in_python; /* the same lab with the files of python/ and their seeds; NULL: there are none */
-    bool is_translation;   /* it is another lab's `in_python` */
+    struct lab *translation; /* the same lab with the files of python/ or java/, and its seeds; NULL: there are none */
+    char *original_file;     /* of a translation: the file of the lab itself */
+    bool is_translation;     /* it is another lab's `translation` */
 };
 
 /* The lab in that folder; NULL with an error. */
@@ -94,13 +98,14 @@ bool lab_start(const struct lab *lab, uint64_t student, const char *folder, GErr
 
 /* ---- languages ----
  *
- * The versions of a lab are the lab itself and its `in_python`.
+ * The versions of a lab are the lab itself and its `translation`.
  */
 
-bool lab_is_python(const struct lab *lab);
+enum lab_language lab_language_of(const struct lab *lab);
 /* False with an error unless a submission in the language of its file can be checked and graded. */
 bool lab_check_language(const struct lab *lab, GError **error);
-const char *lab_language(const struct lab *lab);
+const char *lab_language(const struct lab *lab);       /* as an option and a folder, such as "python" */
+const char *lab_language_title(const struct lab *lab); /* in a sentence */
 
 /* The version that --language names, or the lab itself for NULL.  Otherwise an error names the labs that have one. */
 const struct lab *lab_in_language(const GPtrArray *labs, const struct lab *lab, const char *language, GError **error);
@@ -111,7 +116,7 @@ const struct lab *lab_version_here(const struct lab *lab);
 /* The same, but NULL with an error if there is none, or if the student means another.  `language` may be NULL. */
 const struct lab *lab_version_to_check(const struct lab *lab, const char *language, GError **error);
 
-/* Returns the text with the name of this version's file in place of the C file's, in a new string. */
+/* Returns the text with the name of this version's file in place of the original's, in a new string. */
 char *lab_name_file_in(const struct lab *lab, const char *text);
 
 /* README.md or hints.md without the parts for the other language, in a new string; NULL with an error. */
@@ -192,16 +197,23 @@ struct lab_failure {
     uint64_t seed;
     uint64_t events_most; /* the story ends after so many */
     const char *repeat;   /* the command that repeats it */
+    const char *added;    /* the lines that a search by replay has added to the scenario; NULL: none */
     const char *reason;   /* sentences; NULL: a violation says it all */
     const char *rule;     /* whose violation is told; NULL: the main one */
     char **needs;         /* the messages and timers that the scenario calls for; NULL after the last */
     bool is_own_scenario; /* the student has written it, to make something happen */
 };
 
+enum lab_search_end {
+    LAB_SEARCH_DONE,
+    LAB_SEARCH_REFUSED, /* the model checker cannot save the states of this code */
+    LAB_SEARCH_FAILED,  /* with an error */
+};
+
 /* Searches for an order of events that breaks a guarantee, and tells it as `tell` does.  If the test fails without
- * one, `reason` gets sentences.  False with an error when it could not search. */
-bool lab_search(const struct lab_part *part, const struct scenario *scenario, GString *reason, GString *notes,
-                struct lab_result *result, GError **error);
+ * one, `reason` gets sentences. */
+enum lab_search_end lab_search(const struct lab_part *part, const struct scenario *scenario, uint64_t seed,
+                               GString *reason, GString *notes, struct lab_result *result, GError **error);
 
 /* ---- points ---- */
 

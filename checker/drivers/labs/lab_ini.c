@@ -11,7 +11,6 @@
 #include "sim/scenario/protocol_path.h"
 
 #define START "start"
-#define PYTHON_START "python/" START
 #define EXTRA_KEY "with-"
 #define INI_OCTETS_MAX (1U << 20)
 #define SEED_MAX (UINT64_MAX / 2) /* so that --seed can move a range */
@@ -44,6 +43,7 @@ static void free_version(struct lab *lab)
     g_free(lab->folder);
     g_free(lab->title);
     g_free(lab->file);
+    g_free(lab->original_file);
     g_free(lab->track);
     g_strfreev(lab->files);
     g_ptr_array_free(lab->tests, TRUE);
@@ -52,13 +52,13 @@ static void free_version(struct lab *lab)
 
 void lab_free(struct lab *lab)
 {
-    g_clear_pointer(&lab->in_python, free_version);
+    g_clear_pointer(&lab->translation, free_version);
     free_version(lab);
 }
 
 char *lab_start_file(const struct lab *lab, const char *name)
 {
-    g_autofree char *own = g_build_filename(lab->folder, PYTHON_START, name, NULL);
+    g_autofree char *own = g_build_filename(lab->folder, lab_language(lab), START, name, NULL);
     return lab->is_translation && g_file_test(own, G_FILE_TEST_EXISTS)
                ? g_steal_pointer(&own)
                : g_build_filename(lab->folder, START, name, NULL);
@@ -181,7 +181,7 @@ static bool read_range(const char *text, struct lab_part *part, GError **error)
 static bool add_part(const struct lab *lab, struct lab_test *test, const char *key, const char *name, const char *range,
                      GError **error)
 {
-    struct lab_part part = {.is_fallback = strcmp(key, "fallback") == 0};
+    struct lab_part part = {.replays = strcmp(key, "replays") == 0, .is_fallback = strcmp(key, "fallback") == 0};
     part.extra = g_str_has_prefix(key, EXTRA_KEY) ? g_strdup(key + strlen(EXTRA_KEY)) : NULL;
     bool is_own = test->faults != NULL;
     part.frame = is_own ? lab_start_file(lab, name) : NULL;
@@ -194,6 +194,10 @@ static bool add_part(const struct lab *lab, struct lab_test *test, const char *k
     g_array_append_val(test->parts, part);
     if (ok && !g_file_test(is_own ? part.frame : part.scenario, G_FILE_TEST_IS_REGULAR)) {
         g_set_error(error, USAGE_ERROR, 0, "the lab has no scenario '%s%s'", is_own ? START "/" : "", name);
+        return false;
+    }
+    if (ok && part.replays && (is_own || part.explores)) {
+        g_set_error_literal(error, USAGE_ERROR, 0, "'replays' needs seeds, and a test without 'faults'");
         return false;
     }
     if (ok && is_own && part.explores) {
@@ -235,7 +239,8 @@ static bool read_parts(GKeyFile *file, const struct lab *lab, struct lab_test *t
     g_auto(GStrv) keys = g_key_file_get_keys(file, test->name, NULL, NULL);
     bool ok = read_scenarios(file, "scenarios", lab, test, error);
     for (char **key = keys; ok && *key != NULL; key++) {
-        ok = !g_str_has_prefix(*key, EXTRA_KEY) || read_scenarios(file, *key, lab, test, error);
+        ok = !(g_str_has_prefix(*key, EXTRA_KEY) || strcmp(*key, "replays") == 0) ||
+             read_scenarios(file, *key, lab, test, error);
     }
     return ok && (!g_key_file_has_key(file, test->name, "fallback", NULL) ||
                   read_scenarios(file, "fallback", lab, test, error));
@@ -331,9 +336,9 @@ static bool read_events(GKeyFile *file, const char *key, struct lab_test *test, 
 
 static bool read_test(GKeyFile *file, const char *group, struct lab *lab, GError **error)
 {
-    static const char keys[] =
-        "title, points, seeds, scenarios, fallback, with-NAME, after, faults, needs, events, python, python-events, "
-        "explain-last";
+    static const char keys[] = "title, points, seeds, scenarios, replays, fallback, with-NAME, after, faults, needs, "
+                               "events, python, python-events, "
+                               "explain-last";
     struct lab_test *test = g_new0(struct lab_test, 1);
     g_ptr_array_add(lab->tests, test);
     test->name = g_strdup(group);
@@ -342,14 +347,14 @@ static bool read_test(GKeyFile *file, const char *group, struct lab *lab, GError
     test->after = g_array_new(FALSE, FALSE, sizeof(guint));
     test->faults = words_of(file, group, "faults");
     test->is_explained_last = g_key_file_get_boolean(file, group, "explain-last", NULL);
-    test->events_most = lab_is_python(lab) ? EVENTS_MOST_IN_PYTHON : EVENTS_MOST;
+    test->events_most = lab_language_of(lab) == LAB_C ? EVENTS_MOST : EVENTS_MOST_IN_PYTHON;
     uint64_t points = 0;
     warn_of_other_keys(file, lab, group, keys);
     bool ok = read_text(file, group, "title", &test->title, error) &&
               read_number(file, group, "points", 1000, &points, error) && read_events(file, "events", test, error) &&
               read_parts(file, lab, test, error) && read_after(file, lab, test, error) &&
               read_needs(file, test, error) &&
-              (!lab->is_translation ||
+              (!lab->is_translation || lab_language_of(lab) != LAB_PYTHON ||
                (read_python_seeds(file, test, error) && read_events(file, "python-events", test, error)));
     test->points = (unsigned)points;
     return ok;
@@ -396,9 +401,10 @@ static bool read_groups(GKeyFile *file, const char *path, struct lab *lab, GErro
     return ok && lab->tests->len > 0;
 }
 
-static bool is_of_c(const char *name)
+static bool is_of_original(const struct lab *lab, const char *name)
 {
-    return g_str_has_suffix(name, ".c") || g_str_has_suffix(name, ".h");
+    return lab_language_of(lab) == LAB_JAVA ? g_str_has_suffix(name, ".py")
+                                            : g_str_has_suffix(name, ".c") || g_str_has_suffix(name, ".h");
 }
 
 static bool add_files(const struct lab *lab, const char *start, GPtrArray *names, GError **error)
@@ -406,7 +412,7 @@ static bool add_files(const struct lab *lab, const char *start, GPtrArray *names
     g_autofree char *folder = g_build_filename(lab->folder, start, NULL);
     g_autoptr(GDir) dir = g_dir_open(folder, 0, error);
     for (const char *name; dir != NULL && (name = g_dir_read_name(dir)) != NULL;) {
-        if (!(lab->is_translation && is_of_c(name)) && strcmp(name, "__pycache__") != 0 &&
+        if (!(lab->is_translation && is_of_original(lab, name)) && strcmp(name, "__pycache__") != 0 &&
             !g_ptr_array_find_with_equal_func(names, name, g_str_equal, NULL)) {
             g_ptr_array_add(names, g_strdup(name));
         }
@@ -420,8 +426,8 @@ static bool add_files(const struct lab *lab, const char *start, GPtrArray *names
 static bool list_files(struct lab *lab, GError **error)
 {
     GPtrArray *names = g_ptr_array_new();
-    bool ok =
-        (!lab->is_translation || add_files(lab, PYTHON_START, names, error)) && add_files(lab, START, names, error);
+    g_autofree char *own_start = g_build_filename(lab_language(lab), START, NULL);
+    bool ok = (!lab->is_translation || add_files(lab, own_start, names, error)) && add_files(lab, START, names, error);
     g_ptr_array_sort(names, order_strings);
     g_ptr_array_add(names, NULL);
     lab->files = (char **)g_ptr_array_free(names, FALSE);
@@ -448,13 +454,16 @@ struct lab *lab_read(const char *folder, GError **error)
     g_autofree char *path = g_build_filename(folder, "lab.ini", NULL);
     g_autoptr(GKeyFile) file = g_key_file_new();
     struct lab *lab = load(file, path, error) ? read_version(file, path, folder, false, error) : NULL;
-    g_autofree char *name = lab == NULL || lab->is_mistaken ? NULL : protocol_path_in_python(lab->file);
-    g_autofree char *start = g_build_filename(folder, PYTHON_START, name, NULL);
+    g_autofree char *name = lab == NULL || lab->is_mistaken ? NULL : protocol_path_translate(lab->file);
+    g_autofree char *start =
+        name == NULL ? NULL : g_build_filename(folder, lab_language(&(struct lab){.file = name}), START, name, NULL);
     if (name != NULL && g_file_test(start, G_FILE_TEST_IS_REGULAR)) {
         g_key_file_set_string(file, "lab", "file", name);
-        lab->in_python = read_version(file, path, folder, true, error);
-        if (lab->in_python == NULL) {
+        lab->translation = read_version(file, path, folder, true, error);
+        if (lab->translation == NULL) {
             g_clear_pointer(&lab, lab_free);
+        } else {
+            lab->translation->original_file = g_strdup(lab->file);
         }
     }
     return lab;

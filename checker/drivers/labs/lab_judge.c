@@ -217,9 +217,10 @@ void lab_judge(const struct lab *lab, const struct lab_options *options, struct 
     g_autofree bool *wanted = find_wanted(lab, options);
     score->is_for_author = lies_within(lab->folder);
     forget_compiler_options();
-    /* C is fast enough in one process.  The sandbox counts on one, to charge its CPU time and repeat its steps. */
-    bool is_parallel =
-        lab_is_python(lab) && exec_supervisor == NULL && !options->fails_fast && machine_share().processors > 1;
+    /* C is fast enough in one process, and Java would warm up a JVM for each test.
+     * The sandbox counts on one, to charge its CPU time and repeat its steps. */
+    bool is_parallel = lab_language_of(lab) == LAB_PYTHON && exec_supervisor == NULL && !options->fails_fast &&
+                       machine_share().processors > 1;
     guint announced = is_parallel ? try_side_by_side(lab, options, wanted, score) : 0;
     bool has_loop = false, has_runaway = false, has_failed = false;
     for (guint i = 0; i < lab->tests->len; i++) {

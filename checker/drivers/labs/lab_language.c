@@ -5,15 +5,19 @@
 #include "checker/drivers/labs/lab.h"
 #include "sim/plugin/c/compiler.h"
 
-bool lab_is_python(const struct lab *lab)
+static const struct {
+    const char *name, *title;
+} languages[LAB_LANGUAGES] = {[LAB_C] = {"c", "C"}, [LAB_PYTHON] = {"python", "Python"}, [LAB_JAVA] = {"java", "Java"}};
+
+enum lab_language lab_language_of(const struct lab *lab)
 {
-    return g_str_has_suffix(lab->file, ".py");
+    return g_str_has_suffix(lab->file, ".py") ? LAB_PYTHON : g_str_has_suffix(lab->file, ".java") ? LAB_JAVA : LAB_C;
 }
 
 bool lab_check_language(const struct lab *lab, GError **error)
 {
-    if (!lab_is_python(lab) && !g_str_has_suffix(lab->file, ".c") && !compiler_is_cxx(lab->file)) {
-        g_set_error(error, USAGE_ERROR, 0, "%s/lab.ini: zksim cannot grade %s; write the lab in C, C++ or Python",
+    if (lab_language_of(lab) == LAB_C && !g_str_has_suffix(lab->file, ".c") && !compiler_is_cxx(lab->file)) {
+        g_set_error(error, USAGE_ERROR, 0, "%s/lab.ini: zksim cannot grade %s; write the lab in C, C++, Python or Java",
                     lab->folder, lab->file);
         return false;
     }
@@ -22,13 +26,18 @@ bool lab_check_language(const struct lab *lab, GError **error)
 
 const char *lab_language(const struct lab *lab)
 {
-    return lab_is_python(lab) ? "python" : "c";
+    return languages[lab_language_of(lab)].name;
+}
+
+const char *lab_language_title(const struct lab *lab)
+{
+    return languages[lab_language_of(lab)].title;
 }
 
 static const struct lab *find_version(const struct lab *lab, const char *language)
 {
     while (lab != NULL && g_ascii_strcasecmp(lab_language(lab), language) != 0) {
-        lab = lab->in_python;
+        lab = lab->translation;
     }
     return lab;
 }
@@ -47,10 +56,11 @@ const struct lab *lab_in_language(const GPtrArray *labs, const struct lab *lab, 
         }
     }
     if (numbers->len == 0) {
-        g_set_error(error, USAGE_ERROR, 0, "--language '%s': the labs are in c and python", language);
+        g_set_error(error, USAGE_ERROR, 0, "--language '%s': the labs are in c, python and java", language);
     } else {
-        g_set_error(error, USAGE_ERROR, 0, "this lab is only in %s; the labs in %s are %s", lab_language(lab), language,
-                    numbers->str);
+        g_set_error(error, USAGE_ERROR, 0, "this lab is only in %s%s%s; the labs in %s are %s", lab_language(lab),
+                    lab->translation == NULL ? "" : " and ",
+                    lab->translation == NULL ? "" : lab_language(lab->translation), language, numbers->str);
     }
     return NULL;
 }
@@ -60,7 +70,7 @@ const struct lab *lab_in_language(const GPtrArray *labs, const struct lab *lab, 
 const struct lab *lab_version_here(const struct lab *lab)
 {
     while (lab != NULL && !g_file_test(lab->file, G_FILE_TEST_IS_REGULAR)) {
-        lab = lab->in_python;
+        lab = lab->translation;
     }
     return lab;
 }
@@ -74,18 +84,19 @@ static bool is_unchanged(const struct lab *lab)
            strcmp(given, own) == 0;
 }
 
-/* The scenarios name the C file, so they find the one in Python only where that one is alone. */
+/* The scenarios name the original file, so they find the translation only where that one is alone. */
 const struct lab *lab_version_to_check(const struct lab *lab, const char *language, GError **error)
 {
     const struct lab *here = lab_version_here(lab);
     const struct lab *wanted = language == NULL ? NULL : find_version(lab, language);
     if (here == NULL || (wanted != NULL && lab_version_here(wanted) != wanted)) {
-        bool has_two = wanted == NULL && lab->in_python != NULL;
+        bool has_two = wanted == NULL && lab->translation != NULL;
         g_set_error(error, USAGE_ERROR, 0, "this folder has no file %s%s%s, which the lab needs",
-                    (wanted == NULL ? lab : wanted)->file, has_two ? " or " : "", has_two ? lab->in_python->file : "");
+                    (wanted == NULL ? lab : wanted)->file, has_two ? " or " : "",
+                    has_two ? lab->translation->file : "");
         return NULL;
     }
-    const struct lab *other = lab_version_here(here->in_python);
+    const struct lab *other = lab_version_here(here->translation);
     if (other != NULL && (wanted == other || (wanted == NULL && is_unchanged(here) && !is_unchanged(other)))) {
         g_set_error(error, USAGE_ERROR, 0, "this folder has both %s and %s; move %s elsewhere to check %s", here->file,
                     other->file, here->file, other->file);
@@ -103,7 +114,7 @@ const struct lab *lab_version_to_check(const struct lab *lab, const char *langua
 static const char *read_mark(const char *line)
 {
     static const char *const marks[][2] = {
-        {"<!-- c -->", "c"}, {"<!-- python -->", "python"}, {"<!-- both -->", "both"}};
+        {"<!-- c -->", "c"}, {"<!-- python -->", "python"}, {"<!-- java -->", "java"}, {"<!-- both -->", "both"}};
     for (size_t i = 0; i < G_N_ELEMENTS(marks); i++) {
         if (g_str_has_prefix(line, marks[i][0])) {
             return marks[i][1];
@@ -114,11 +125,11 @@ static const char *read_mark(const char *line)
 
 char *lab_name_file_in(const struct lab *lab, const char *text)
 {
-    if (!lab_is_python(lab)) {
+    if (!lab->is_translation) {
         return g_strdup(text);
     }
-    g_autofree char *stem = g_regex_escape_string(lab->file, (gint)(strlen(lab->file) - strlen(".py")));
-    g_autofree char *pattern = g_strconcat("\\b", stem, "\\.c\\b", NULL);
+    g_autofree char *original = g_regex_escape_string(lab->original_file, -1);
+    g_autofree char *pattern = g_strconcat("\\b", original, "\\b", NULL);
     g_autoptr(GRegex) name = g_regex_new(pattern, G_REGEX_RAW, 0, NULL);
     return g_regex_replace_literal(name, text, -1, 0, lab->file, 0, NULL);
 }

@@ -41,7 +41,7 @@ static char *load_names(const char *path)
 static char *given_names(const struct lab *lab)
 {
     g_autofree char *path = lab_start_file(lab, lab->file);
-    if (lab_is_python(lab) && !lab->is_mistaken) {
+    if (lab_language_of(lab) == LAB_PYTHON && !lab->is_mistaken) {
         return load_names(path);
     }
     g_autofree char *text = lab->is_mistaken ? lab_mistaken_file(lab, 1, NULL) : NULL;

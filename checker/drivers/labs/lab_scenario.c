@@ -34,7 +34,7 @@ static char **lines_of(const char *text)
 /* A student may name the file in Python where the frame names the one in C. */
 static bool is_same_line(const char *frame, const char *own)
 {
-    g_autofree char *translated = g_str_has_prefix(frame, "protocol ") ? protocol_path_in_python(frame) : NULL;
+    g_autofree char *translated = g_str_has_prefix(frame, "protocol ") ? protocol_path_translate(frame) : NULL;
     return own != NULL && (strcmp(frame, own) == 0 || g_strcmp0(translated, own) == 0);
 }
 

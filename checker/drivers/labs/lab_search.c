@@ -1,4 +1,7 @@
-/* A test that tries all orders of events: `zksim explore` searches, and `zksim replay` tells what it found. */
+/* A test that tries all orders of events: `zksim explore` searches, and `zksim replay` tells what it found.
+ *
+ * The scenario bounds the search by states or steps, which are the same on every machine.  A solution with many states
+ * gets less far, so random walks then take as many steps again. */
 
 #include "checker/drivers/campaign/answer.h"
 #include "checker/drivers/labs/lab.h"
@@ -6,6 +9,8 @@
 #include "sim/base/host/installed.h"
 #include "sim/base/host/scratch.h"
 #include "sim/base/text/shell_word.h"
+
+#define STATES_OF_WALKS "100000000" /* so that only their steps end them */
 
 /* A student's nodes can use up the memory, but they can neither kill the search nor fill the disk. */
 static bool is_machines_fault(const struct child *child)
@@ -44,17 +49,66 @@ static char *output_of(const char *const *arguments, unsigned seconds, GError **
     return g_strdup(child->output->str);
 }
 
-static bool tell(const struct lab_part *part, const char *schedule, struct lab_result *result, GError **error)
+struct search {
+    const struct lab_part *part;
+    const struct scenario *scenario;
+    char *schedule; /* where a counterexample goes */
+    uint64_t seed;
+    uint64_t walk_steps; /* 0: the search is exhaustive */
+};
+
+/* Returns the words after `explore` that decide what is searched.  A grade is that of the search which the test
+ * describes, whatever else `explore` could add. */
+static char **options_of(const struct search *search)
 {
+    g_autoptr(GStrvBuilder) words = g_strv_builder_new();
+    g_autofree char *seed = g_strdup_printf("--seed=%" G_GUINT64_FORMAT, search->seed);
+    g_autofree char *steps = g_strdup_printf("--steps=%" G_GUINT64_FORMAT, search->walk_steps);
+    g_strv_builder_add_many(words, "--search=states", "--broadcasts=atomic", seed, NULL);
+    if (search->walk_steps > 0) {
+        g_strv_builder_add_many(words, "--order=walk", "--walks=0", "--states=" STATES_OF_WALKS, steps, NULL);
+    }
+    return g_strv_builder_end(words);
+}
+
+/* NULL with an error.  The answer is empty if the search has used up its time. */
+static command_answer *explore(const struct search *search, GError **error)
+{
+    /* `explore time` is time on the wall, which a busy machine uses up.  So it becomes a limit of CPU time. */
+    unsigned seconds = (unsigned)MIN((search->scenario->explore.time_ns + NS_PER_SECOND - 1) / NS_PER_SECOND, UINT_MAX);
+    g_autoptr(GStrvBuilder) words = g_strv_builder_new();
+    g_auto(GStrv) options = options_of(search);
+    g_strv_builder_add_many(words, "explore", search->part->scenario, "--format", "json", "-o", search->schedule,
+                            seconds == 0 ? NULL : "--time=720h", NULL);
+    for (char **option = options; *option != NULL; option++) {
+        g_strv_builder_add(words, *option);
+    }
+    g_auto(GStrv) command = g_strv_builder_end(words);
+    g_autofree char *json = output_of((const char *const *)command, seconds, error);
+    return json == NULL ? NULL : answer_decode(json);
+}
+
+static bool tell(const struct search *search, const command_answer *answer, struct lab_result *result, GError **error)
+{
+    const char *schedule = search->schedule;
     g_autofree char *story = output_of((const char *const[]){"replay", schedule, "--story", NULL}, 0, error);
     if (story == NULL) {
         return false;
     }
-    GString *why = g_string_new(story);
+    GString *why = g_string_new(NULL);
+    if (search->scenario->title != NULL && *search->scenario->title != '\0') {
+        g_string_printf(why, "The scenario: %s\n\n", search->scenario->title);
+    }
+    g_string_append(why, story);
     g_string_append(why, "\nTo see it again, in the folder of your file:\n  zksim explore");
-    shell_add_path(why, part->scenario);
+    shell_add_path(why, search->part->scenario);
+    g_auto(GStrv) options = options_of(search);
+    for (char **option = options; *option != NULL; option++) {
+        shell_add_word(why, *option);
+    }
     g_string_append(why, " -o found.schedule\n  zksim replay found.schedule\n");
     result->why = g_string_free(why, FALSE);
+    result->summary = g_strdup_printf("Some order of events breaks '%s'.", answer_violation(answer, NULL)->name);
     g_autofree char *page = g_strconcat(schedule, ".html", NULL);
     g_autofree char *verdicts = output_of((const char *const[]){"replay", schedule, "--report", page, NULL}, 0, error);
     return verdicts != NULL && g_file_get_contents(page, &result->page, NULL, error);
@@ -84,7 +138,7 @@ static void judge_idle(const char *name, const struct scenario *scenario, const 
         bool is_idle_rule = check->kind == ANSWERED_RULE && check->holds && check->checked == 0;
         const struct bound_rule *rule = is_idle_rule ? find_rule(&rules, check->name) : NULL;
         if (rule != NULL && !rule_can_be_followed(rule)) {
-            g_string_append_printf(notes, "  %s: the model checker cannot follow '%s'\n", name, rule->text);
+            g_string_append_printf(notes, "  %s: the model checker has not decided '%s'\n", name, rule->text);
         } else if (rule != NULL && !rule->may_be_idle) {
             g_string_append_printf(reason, "In no order of events that was tried did '%s' have anything to check.\n",
                                    rule->text);
@@ -99,55 +153,84 @@ static void judge_idle(const char *name, const struct scenario *scenario, const 
 /* A limit that the scenario sets ends a search on every machine alike.  Out of memory, it says nothing. */
 static bool is_conclusive(enum answered_end end)
 {
-    return end == ANSWERED_COMPLETE || end == ANSWERED_STATES || end == ANSWERED_DEPTH;
+    return end == ANSWERED_COMPLETE || end == ANSWERED_STATES || end == ANSWERED_STEPS || end == ANSWERED_DEPTH;
 }
 
-bool lab_search(const struct lab_part *part, const struct scenario *scenario, GString *reason, GString *notes,
-                struct lab_result *result, GError **error)
+/* Returns whether the search counts. */
+static bool judge_exhaustive(const struct search *search, const command_answer *answer, GString *reason, GString *notes,
+                             struct lab_result *result)
+{
+    const enum answered_end end = answer->explore.end;
+    result->is_over_limit = !is_conclusive(end);
+    if (result->is_over_limit) {
+        g_string_append_printf(reason,
+                               "The search through the orders of events ran out of %s, so it says nothing.\n"
+                               "Look for variables, such as counters, that make equal states differ.\n",
+                               answer->json.length <= 0 ? "CPU time" : "memory");
+        return false;
+    }
+    g_autofree char *name = g_path_get_basename(search->part->scenario);
+    result->has_searched = true;
+    result->has_stopped_search |= end != ANSWERED_COMPLETE || answer->explore.reaches_limit;
+    if (end == ANSWERED_STATES || end == ANSWERED_STEPS) {
+        g_string_append_printf(notes, "  %s: the search stopped at its limit of %s\n", name,
+                               end == ANSWERED_STATES ? "states" : "steps");
+    }
+    judge_idle(name, search->scenario, answer, reason, notes);
+    return true;
+}
+
+static bool search_and_walk(struct search search, GString *reason, GString *notes, struct lab_result *result,
+                            GError **error)
+{
+    g_autoptr(command_answer) answer = explore(&search, error);
+    if (answer == NULL || answer_violation(answer, NULL) != NULL) {
+        return answer != NULL && tell(&search, answer, result, error);
+    }
+    if (!judge_exhaustive(&search, answer, reason, notes, result)) {
+        return true;
+    }
+    if (answer->explore.reaches_limit) {
+        search.walk_steps =
+            search.scenario->explore.steps != 0 ? search.scenario->explore.steps : answer->explore.steps;
+        g_autoptr(command_answer) walked = explore(&search, error);
+        if (walked == NULL || answer_violation(walked, NULL) != NULL) {
+            g_string_truncate(reason, 0);
+            return walked != NULL && tell(&search, walked, result, error);
+        }
+        /* What lies deeper than the search has come may still have happened in a walk. */
+        g_autoptr(GString) unseen = g_string_new(NULL);
+        g_autoptr(GString) repeated_notes = g_string_new(NULL);
+        judge_idle("", search.scenario, walked, unseen, repeated_notes);
+        if (unseen->len == 0 && walked->checks->len > 0) {
+            g_string_truncate(reason, 0);
+        }
+    }
+    result->is_idle = reason->len > 0;
+    return true;
+}
+
+enum lab_search_end lab_search(const struct lab_part *part, const struct scenario *scenario, uint64_t seed,
+                               GString *reason, GString *notes, struct lab_result *result, GError **error)
 {
     g_autoptr(GError) problem = NULL;
     g_autoptr(scratch_path) folder = scratch_folder(&problem);
     if (folder == NULL) {
         g_set_error(error, SIMULATION_ERROR, SIMULATION_ERROR_MACHINE, "the search cannot start: %s", problem->message);
-        return false;
+        return LAB_SEARCH_FAILED;
     }
     g_autofree char *schedule = g_build_filename(folder, "found.schedule", NULL);
-    /* `explore time` is time on the wall, which a busy machine uses up.  So it becomes a limit of CPU time. */
-    unsigned seconds = (unsigned)MIN((scenario->explore.time_ns + NS_PER_SECOND - 1) / NS_PER_SECOND, UINT_MAX);
-    /* A grade is that of the search which the test describes, whatever else `explore` could add. */
-    const char *const command[] = {"explore",
-                                   part->scenario,
-                                   "--search=states",
-                                   "--broadcasts=atomic",
-                                   "--format",
-                                   "json",
-                                   "-o",
-                                   schedule,
-                                   seconds == 0 ? NULL : "--time=720h",
-                                   NULL};
-    g_autofree char *json = output_of(command, seconds, error);
-    if (json == NULL) {
-        return false;
+    if (search_and_walk((struct search){part, scenario, schedule, .seed = seed}, reason, notes, result, &problem)) {
+        return LAB_SEARCH_DONE;
     }
-    g_autoptr(command_answer) answer = answer_decode(json);
-    if (answer_violation(answer, NULL) != NULL) {
-        return tell(part, schedule, result, error);
+    /* The variables of C can always be saved, but not those of Python, which may hold a generator. */
+    const struct plugin_program *program = scenario->plugins.program;
+    if (problem->domain == USAGE_ERROR && result->why == NULL && program != NULL && program_is_external(program)) {
+        g_autofree char *name = g_path_get_basename(part->scenario);
+        g_string_append_printf(notes, "  %s was searched by replay: %s\n", name,
+                               g_strdelimit(problem->message, "\n", ' '));
+        return LAB_SEARCH_REFUSED;
     }
-    result->is_over_limit = !is_conclusive(answer->explore.end);
-    if (result->is_over_limit) {
-        g_string_append_printf(reason,
-                               "The search through the orders of events ran out of %s, so it says nothing.\n"
-                               "Look for variables, such as counters, that make equal states differ.\n",
-                               *json == '\0' ? "CPU time" : "memory");
-        return true;
-    }
-    g_autofree char *name = g_path_get_basename(part->scenario);
-    result->has_searched = true;
-    result->has_stopped_search = result->has_stopped_search || answer->explore.end != ANSWERED_COMPLETE;
-    if (answer->explore.end == ANSWERED_STATES) {
-        g_string_append_printf(notes, "  %s: the search stopped at its limit of states\n", name);
-    }
-    judge_idle(name, scenario, answer, reason, notes);
-    result->is_idle = reason->len > 0;
-    return true;
+    g_propagate_error(error, g_steal_pointer(&problem));
+    return LAB_SEARCH_FAILED;
 }

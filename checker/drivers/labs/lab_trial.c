@@ -4,13 +4,16 @@
 #include "checker/drivers/expect/judged_run.h"
 #include "checker/drivers/labs/lab.h"
 #include "checker/drivers/labs/lab_demands.h"
+#include "checker/drivers/labs/lab_replay.h"
 #include "checker/drivers/runs/repeat.h"
 #include "checker/guarantee.h"
 #include "sim/base/host/scratch.h"
+#include "sim/base/text/shell_word.h"
 #include "sim/plugin/contain.h"
 #include "sim/plugin/exec/exec.h"
 
 #define FLOOD_SHOWN 20000U /* events; a page with all would be too large for a browser */
+#define SEEDS_IN_PLACE_OF_STATES 10U
 
 struct trial {
     const struct lab *lab;
@@ -28,7 +31,9 @@ struct run {
     const struct lab_part *part;
     const char *path; /* from where the scenario is read */
     uint64_t seed;
-    bool is_first; /* of its scenario */
+    bool is_first;             /* of its scenario */
+    struct lab_replay *replay; /* NULL: it belongs to no search by replay */
+    const char *added;         /* the lines that this search has added; NULL: none */
 };
 
 static struct scenario *load(const struct run *run, GError **error)
@@ -37,10 +42,24 @@ static struct scenario *load(const struct run *run, GError **error)
     return run_load_scenario(run->path, run->seed, &none, error);
 }
 
+/* No file has the lines that a search has added, so only the test itself repeats such a run. */
+static char *command_to_repeat(const struct trial *trial, const struct run *run)
+{
+    if (run->added == NULL) {
+        return repeat_of_run(run->part->scenario, run->seed, &(const struct run_options){0});
+    }
+    GString *command = g_string_new("zksim lab check --test");
+    shell_add_word(command, trial->test->name);
+    g_string_append_printf(command, " --seeds %" G_GUINT64_FORMAT "..%" G_GUINT64_FORMAT, run->seed, run->seed);
+    if (trial->lab->is_copy) {
+        shell_add_path(g_string_append(command, " --lab"), trial->lab->folder);
+    }
+    return g_string_free(command, FALSE);
+}
+
 static bool tell(const struct trial *trial, const struct run *run, struct lab_failure failure, GError **error)
 {
-    const struct run_options none = {0};
-    g_autofree char *repeat = repeat_of_run(run->part->scenario, run->seed, &none);
+    g_autofree char *repeat = command_to_repeat(trial, run);
     g_autoptr(GStrvBuilder) names = g_strv_builder_new();
     for (char **word = trial->test->needs; word != NULL && *word != NULL; word++) {
         g_strv_builder_add_many(names, lab_need_of(run->part, *word), NULL);
@@ -48,6 +67,7 @@ static bool tell(const struct trial *trial, const struct run *run, struct lab_fa
     g_auto(GStrv) needs = g_strv_builder_end(names);
     failure.needs = needs;
     failure.repeat = repeat;
+    failure.added = run->added;
     failure.is_own_scenario = run->part->frame != NULL;
     failure.seed = trial->result->seed = run->seed;
     failure.events_most = failure.events_most == 0 ? trial->test->events_most : failure.events_most;
@@ -62,8 +82,9 @@ static bool simulate(const struct trial *trial, const struct run *run, const str
     struct lab_failure failure = {.scenario = scenario};
     unsigned runaways = exec_runaways();
     contain_hurry(result->hurries);
-    if (!judged_run(scenario, &options, (struct judging){REPEATS_NEVER, .skips_unfinished = true}, trial->record,
-                    error)) {
+    const struct judging judging = {REPEATS_NEVER, .skips_unfinished = true, .has_fresh_points = run->added != NULL,
+                                    .points = run->replay == NULL ? NULL : lab_replay_points(run->replay)};
+    if (!judged_run(scenario, &options, judging, trial->record, error)) {
         return false;
     }
     result->has_runaway = exec_runaways() != runaways;
@@ -87,18 +108,52 @@ static bool simulate(const struct trial *trial, const struct run *run, const str
         failure.reason = reason->len == 0 ? NULL : reason->str;
         return tell(trial, run, failure, error);
     }
-    if (run->part->frame == NULL) {
+    if (run->part->frame == NULL && run->added == NULL) {
         lab_tally_add(trial->tally, run->part, run->seed, trial->record);
     }
     return true;
+}
+
+/* Runs the scenario as it is, and then with faults at its points. */
+static bool replay(const struct trial *trial, const struct run *first, const struct scenario *scenario, GError **error)
+{
+    struct run run = *first;
+    run.replay = lab_replay_new(scenario, run.seed, error);
+    bool ok = run.replay != NULL && simulate(trial, &run, scenario, error);
+    while (ok && trial->result->why == NULL) {
+        g_autofree char *lines = lab_replay_next(run.replay, trial->record);
+        if (lines == NULL) {
+            break;
+        }
+        g_autofree char *text = g_strconcat(scenario_text(scenario), "\n", lines, NULL);
+        g_autoptr(owned_scenario) longer =
+            run_parse_scenario(scenario->origin, text, run.seed, &(const struct run_options){0}, error);
+        run.added = lines;
+        ok = longer != NULL && simulate(trial, &run, longer, error);
+    }
+    g_clear_pointer(&run.replay, lab_replay_free);
+    return ok;
+}
+
+/* Code whose state cannot be saved is no mistake, but it must not escape the plan's faults. */
+static bool replay_in_place_of_states(const struct trial *trial, struct run run, const struct scenario *scenario,
+                                      GError **error)
+{
+    bool ok = true;
+    for (unsigned i = 0; ok && i < SEEDS_IN_PLACE_OF_STATES && trial->result->why == NULL; i++, run.seed++) {
+        g_autoptr(owned_scenario) other = i == 0 ? NULL : load(&run, error);
+        ok = (i == 0 || other != NULL) && replay(trial, &run, i == 0 ? scenario : other, error);
+    }
+    return ok;
 }
 
 /* A search that found no violation has no run of its own to show, so the story shows a simulated one. */
 static bool search(const struct trial *trial, const struct run *run, const struct scenario *scenario, GError **error)
 {
     g_autoptr(GString) reason = g_string_new(NULL);
-    if (!lab_search(run->part, scenario, reason, trial->notes, trial->result, error)) {
-        return false;
+    enum lab_search_end end = lab_search(run->part, scenario, run->seed, reason, trial->notes, trial->result, error);
+    if (end != LAB_SEARCH_DONE) {
+        return end == LAB_SEARCH_REFUSED && replay_in_place_of_states(trial, *run, scenario, error);
     }
     bool ok =
         reason->len == 0 || tell(trial, run, (struct lab_failure){.scenario = scenario, .reason = reason->str}, error);
@@ -123,8 +178,10 @@ static bool try_run(const struct trial *trial, const struct run *run, GError **e
     if (scenario != NULL && run->is_first && part->frame == NULL) {
         trial->result->why = lab_find_hiding_name(trial->lab, scenario);
     }
-    bool ok = scenario != NULL &&
-              (trial->result->why != NULL || (part->explores ? search : simulate)(trial, run, scenario, error));
+    bool ok =
+        scenario != NULL && (trial->result->why != NULL || (part->explores  ? search
+                                                            : part->replays ? replay
+                                                                            : simulate)(trial, run, scenario, error));
     scenario_free(scenario);
     return ok;
 }
@@ -137,7 +194,7 @@ static bool try_seeds(const struct trial *trial, const struct lab_part *part, co
     const uint64_t further = options->seeds == 0 ? part->last_seed - part->first_seed : options->seeds - 1;
     bool ok = true;
     for (uint64_t i = 0; ok && i <= further && trial->result->why == NULL; i++) {
-        ok = try_run(trial, &(struct run){part, path, first_seed + i, i == 0}, error);
+        ok = try_run(trial, &(struct run){part, path, first_seed + i, .is_first = i == 0}, error);
     }
     return ok;
 }
@@ -159,7 +216,8 @@ static bool try_part(const struct trial *trial, const struct lab_part *part, GEr
         return try_given(trial, part, error);
     }
     if (part->explores) {
-        return try_run(trial, &(struct run){part, part->scenario, 1, true}, error);
+        return try_run(trial, &(struct run){part, part->scenario, MAX(trial->options->seed, 1), .is_first = true},
+                       error);
     }
     return try_seeds(trial, part, part->scenario, error);
 }

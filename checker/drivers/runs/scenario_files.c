@@ -306,12 +306,12 @@ static bool refuse_misspelt(const char *path, GError **error)
     return near != NULL;
 }
 
-/* Whether load_library() could give a scenario this name. */
+/* Whether load_library() could give a scenario this name, or would if it listed the labs. */
 static bool may_be_listed(const char *name)
 {
     g_autofree char *path = g_strconcat("/", name, NULL);
     return strstr(path, "/./") == NULL && strstr(path, "/../") == NULL && strstr(path, "//") == NULL &&
-           strstr(path, LABS "/") == NULL && strstr(path, "/" OUTPUT_STAGING) == NULL;
+           strstr(path, "/" OUTPUT_STAGING) == NULL;
 }
 
 /* What choose() would give for a full name, or NULL if only the list can tell.  Listing the library takes longer than a

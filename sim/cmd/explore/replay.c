@@ -7,9 +7,9 @@
 #include "checker/drivers/runs/repeat.h"
 #include "checker/drivers/runs/saved.h"
 #include "checker/guarantee.h"
+#include "plots/labs/lab_story.h"
 #include "plots/page/page.h"
 #include "plots/page/story_file.h"
-#include "plots/story/story.h"
 #include "sim/base/files/text_file.h"
 #include "sim/cmd/cli/command.h"
 #include "sim/cmd/render/results.h"
@@ -79,8 +79,8 @@ static int report_on(const struct schedule *schedule, const struct record *recor
     }
     if (texts->wants_story) {
         g_autoptr(GString) story = g_string_new(NULL);
-        story_add_body(story, record, NULL);
-        command_print(g_strchug(story->str));
+        lab_story_add_path(story, record);
+        command_print(story->str);
     } else {
         const struct report_of_run report = {record,
                                              schedule->title,
@@ -139,7 +139,7 @@ static int replay_file(const char *path, struct run_options *options, struct rep
         !output_check(texts->report, story_kind(texts->report), &error)) {
         return command_fail(error);
     }
-    bool needs_messages = page_is_meant(texts->report) && options->level_text == NULL;
+    bool needs_messages = (texts->wants_story || page_is_meant(texts->report)) && options->level_text == NULL;
     replaying.level = needs_messages ? RECORD_MESSAGES : options->level;
     if (texts->settle != NULL && (!quantity_parse(QUANTITY_DURATION, texts->settle, &replaying.settle_ns) ||
                                   replaying.settle_ns <= 0 || replaying.settle_ns > SCENARIO_TIME_NS_MAX)) {

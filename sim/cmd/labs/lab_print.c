@@ -41,15 +41,16 @@ void labs_add_table(GPtrArray *labs, GString *out)
     for (guint i = 0; i < labs->len; i++) {
         width = MAX(width, (int)strlen(((const struct lab *)labs->pdata[i])->title));
     }
-    g_string_append_printf(out, "%3s  %-*s  %7s  %-9s  %s\n", "lab", width, "title", "minutes", "languages", "file");
+    g_string_append_printf(out, "%3s  %-*s  %7s  %-12s  %s\n", "lab", width, "title", "minutes", "languages", "file");
     for (guint i = 0; i < labs->len; i++) {
         const struct lab *lab = labs->pdata[i];
         if (i == 0 || track_of(lab) != track_of(labs->pdata[i - 1])) {
             g_string_append_printf(out, "\n%s\n", tracks[track_of(lab)].heading);
         }
-        g_string_append_printf(out, "%3" G_GUINT64_FORMAT "  %-*s  %7" G_GUINT64_FORMAT "  %-9s  %s\n", lab->number,
-                               width, lab->title, lab->minutes,
-                               lab->in_python != NULL ? "c, python" : lab_language(lab), lab->file);
+        g_autofree char *languages =
+            g_strjoin(", ", lab_language(lab), lab->translation == NULL ? NULL : lab_language(lab->translation), NULL);
+        g_string_append_printf(out, "%3" G_GUINT64_FORMAT "  %-*s  %7" G_GUINT64_FORMAT "  %-12s  %s\n", lab->number,
+                               width, lab->title, lab->minutes, languages, lab->file);
     }
 }
 
@@ -63,7 +64,7 @@ void labs_add_json(const GPtrArray *labs, GString *out)
         json_uint(out, "minutes", lab->minutes);
         json_string(out, "file", lab->file);
         json_array(out, "languages");
-        for (const struct lab *version = lab; version != NULL; version = version->in_python) {
+        for (const struct lab *version = lab; version != NULL; version = version->translation) {
             json_string(out, NULL, lab_language(version));
         }
         json_array_end(out);

@@ -32,7 +32,8 @@ bool lab_tell(const struct lab_failure *failure, struct lab_result *result, GErr
     struct record *record = record_new();
     plugin_take_armed();
     contain_hurry(result->hurries || result->has_runaway);
-    bool ok = judged_run(failure->scenario, &options, (struct judging){.repeats = REPEATS_FOR_TREES}, record, error);
+    const struct judging judging = {.repeats = REPEATS_FOR_TREES, .has_fresh_points = failure->added != NULL};
+    bool ok = judged_run(failure->scenario, &options, judging, record, error);
     uint64_t armed = plugin_take_armed();
     if (ok) {
         struct diagnosis *diagnosis = find_causes(failure, result, record);

@@ -5,7 +5,7 @@
 ZSH_COMPLETIONS ?= share/zsh/site-functions
 SHARED := $(DESTDIR)$(PREFIX)/share
 # These folders of a lab give its solution away.
-LECTURERS_FOLDERS := $(foreach folder,solution alternative variants mistakes,$(folder) python/$(folder))
+LECTURERS_FOLDERS := $(foreach folder,solution alternative variants mistakes,$(folder) python/$(folder) java/$(folder))
 LECTURERS_PATHS = $(wildcard $(LECTURERS_FOLDERS:%=scenarios/labs/*/%))
 # sudo, unless this user may write where the files go.
 SUDO_TO_INSTALL = there='$(DESTDIR)$(PREFIX)'; while [ ! -e "$$there" ]; do there=$$(dirname "$$there"); done; \

@@ -466,3 +466,21 @@ GPtrArray *frontier_take(struct frontier *frontier, guint most)
     }
     return paths;
 }
+
+const struct point_path *frontier_draw(struct frontier *frontier, struct random *random)
+{
+    GTreeNode *node = g_tree_node_first(frontier->waiting);
+    if (node == NULL) {
+        return NULL;
+    }
+    for (uint64_t skips = random_below(random, (uint64_t)g_tree_nnodes(frontier->waiting)); skips > 0; skips--) {
+        node = g_tree_node_next(node);
+    }
+    GQueue *paths = g_tree_node_value(node);
+    struct point_path *path = g_queue_pop_nth(paths, (guint)random_below(random, paths->length));
+    g_ptr_array_add(frontier->taken, path);
+    if (g_queue_is_empty(paths)) {
+        g_tree_remove(frontier->waiting, g_tree_node_key(node));
+    }
+    return path;
+}

@@ -52,6 +52,10 @@ uint64_t frontier_extend(struct frontier *frontier, const struct point_path *pat
 /* Returns a new array of the next paths, which the frontier owns.  They have one class and depth. */
 GPtrArray *frontier_take(struct frontier *frontier, guint most);
 
+/* Returns one path by chance instead, or NULL if none is left.  Each priority is equally likely, however many paths
+ * have it. */
+const struct point_path *frontier_draw(struct frontier *frontier, struct random *random);
+
 /* Returns the faults that may follow the path, as bits. */
 uint64_t point_path_kinds_left(const struct point_path *path, const struct point_plan *plan);
 

@@ -29,7 +29,7 @@ struct student {
     uint64_t unpacked_octets, kept_octets;
 
     const struct lab *lab; /* NULL: there is nothing to check */
-    bool is_in_python;
+    enum lab_language language;
     GHashTable *chosen;            /* from paths in the folder that is checked to struct handed_file */
     struct submission *submission; /* NULL: not checked */
 };

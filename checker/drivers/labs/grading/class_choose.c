@@ -117,7 +117,7 @@ static bool is_of_a_lab(const struct handed_file *file, const GPtrArray *labs)
 {
     bool is = false;
     for (guint i = 0; !is && i < labs->len; i++) {
-        for (const struct lab *lab = g_ptr_array_index(labs, i); !is && lab != NULL; lab = lab->in_python) {
+        for (const struct lab *lab = g_ptr_array_index(labs, i); !is && lab != NULL; lab = lab->translation) {
             is = name_stands_for(file->name, lab->file);
             for (char **name = lab->files; !is && *name != NULL; name++) {
                 is = name_stands_for(file->name, *name);
@@ -174,20 +174,24 @@ static bool has_file_of(const struct student *student, const struct lab *version
     return found->len > 0;
 }
 
-/* A script of any name beside the unchanged C file is no work in Python. */
+/* A file of any name in the other language, beside the unchanged original, is no work in that language. */
 static const struct lab *choose_version(struct student *student, const GPtrArray *labs, const struct lab *lab)
 {
-    const struct lab *python = lab->in_python;
-    enum effort in_c = python == NULL ? EFFORT_CHANGED : effort_in(student, labs, lab);
-    if (python == NULL || !has_file_of(student, python)) {
-        return in_c == EFFORT_NO_FILE && effort_in(student, labs, python) != EFFORT_NO_FILE ? python : lab;
+    const struct lab *other = lab->translation;
+    enum effort in_first = other == NULL ? EFFORT_CHANGED : effort_in(student, labs, lab);
+    if (other == NULL || !has_file_of(student, other)) {
+        return in_first == EFFORT_NO_FILE && effort_in(student, labs, other) != EFFORT_NO_FILE ? other : lab;
     }
-    bool is_python = effort_in(student, labs, python) > in_c;
-    if (in_c != EFFORT_NO_FILE) {
-        student_note(student, "It has work in C and in Python; %s.",
-                     is_python ? "Python counts, because the C file is the unchanged start file" : "C counts");
+    const char *first = lab_language_title(lab), *second = lab_language_title(other);
+    bool is_other = effort_in(student, labs, other) > in_first;
+    if (in_first != EFFORT_NO_FILE && is_other) {
+        student_note(student,
+                     "It has work in %s and in %s; %s counts, because the %s file is the unchanged start file.", first,
+                     second, second, first);
+    } else if (in_first != EFFORT_NO_FILE) {
+        student_note(student, "It has work in %s and in %s; %s counts.", first, second, first);
     }
-    return is_python ? python : lab;
+    return is_other ? other : lab;
 }
 
 /* ---- the files that it includes --------------------------------------------------------------------------------------------- */
@@ -288,8 +292,9 @@ static enum evidence evidence_of_version(const struct student *student, const st
 static enum evidence evidence_of(const struct student *student, const struct lab *lab)
 {
     enum evidence own = evidence_of_version(student, lab);
-    enum evidence in_python = lab->in_python == NULL ? EVIDENCE_NONE : evidence_of_version(student, lab->in_python);
-    return MAX(own, in_python);
+    enum evidence translated =
+        lab->translation == NULL ? EVIDENCE_NONE : evidence_of_version(student, lab->translation);
+    return MAX(own, translated);
 }
 
 /* The one lab with the best evidence, or NULL.  `numbers` gets all labs that have some; their count is returned in *count. */
@@ -344,9 +349,9 @@ static void choose_files(struct student *student, const GPtrArray *labs, const s
             student_note(student, "%s is missing.", *name);
         }
     }
-    if (lab_is_python(lab)) {
+    if (lab_language_of(lab) == LAB_PYTHON) {
         choose_modules(student, work);
-    } else {
+    } else if (lab_language_of(lab) == LAB_C) {
         choose_included(student, lab, work);
     }
 }
@@ -368,13 +373,16 @@ static void choose_for(struct student *student, const GPtrArray *labs, const str
         }
         choose_files(student, labs, version, work);
         student->lab = student->is_refused ? NULL : lab;
-        student->is_in_python = lab_is_python(version);
+        student->language = lab_language_of(version);
     } else if (is_other) {
         student_note(student, "It has no %s, but work for %s; ask the student for the right file.", lab->file,
                      numbers->str);
     } else if (lab != NULL && !student->is_refused) {
-        student_note(student, "It has no %s%s; give the student's file that name, or ask for it.", lab->file,
-                     lab->in_python == NULL ? "" : " or .py");
+        student_note(student, "It has no %s%s%s; give the student's file that name, or ask for it.", lab->file,
+                     lab->translation == NULL ? "" : " or ",
+                     lab->translation == NULL        ? ""
+                     : lab_language_of(lab) == LAB_C ? ".py"
+                                                     : lab->translation->file);
     } else if (count > 1 && lab == NULL) {
         student_note(student, "It has files of %s; say with --lab which one is meant.", numbers->str);
     } else if (lab == NULL) {

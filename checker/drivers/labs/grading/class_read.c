@@ -24,7 +24,7 @@
 #define OCTETS(mib) ((uint64_t)(mib) << 20)
 
 struct reading {
-    bool takes_any_python; /* otherwise ann.py at the top is rather a script of the lecturer's */
+    const struct lab *lab; /* that --lab names; without it, ann.py at the top is rather a script of the lecturer's */
     const char *path;
     const char *output;
     GPtrArray *expected; /* the names of all labs' files */
@@ -113,6 +113,15 @@ static void refuse_beyond(struct student *student, uint64_t count, uint64_t most
         student->is_refused = true;
         student_note(student, "It has more than %u %s; remove what the lab does not need.", shown, what);
     }
+}
+
+static bool is_in_language_of(const struct lab *lab, const char *name)
+{
+    bool is = false;
+    for (; lab != NULL; lab = lab->translation) {
+        is |= lab_language_of(lab) != LAB_C && g_str_has_suffix(name, strrchr(lab->file, '.'));
+    }
+    return is;
 }
 
 static bool is_source(const struct reading *reading, const char *name)
@@ -222,7 +231,7 @@ static char *owner_of_file(const struct reading *reading, const char *name, cons
         *file += strlen(owner) + strspn(name + strlen(owner), " _-.");
     } else if (name_of_archive(name) > 0) {
         owner = g_strndup(name, name_of_archive(name));
-    } else if (g_str_has_suffix(name, ".c") || (reading->takes_any_python && g_str_has_suffix(name, ".py"))) {
+    } else if (g_str_has_suffix(name, ".c") || is_in_language_of(reading->lab, name)) {
         owner = g_strndup(name, (gsize)(strrchr(name, '.') - name));
     }
     return owner;
@@ -364,7 +373,7 @@ static GPtrArray *files_of_labs(const GPtrArray *labs)
 {
     GPtrArray *names = g_ptr_array_new();
     for (guint i = 0; i < labs->len; i++) {
-        for (const struct lab *lab = g_ptr_array_index(labs, i); lab != NULL; lab = lab->in_python) {
+        for (const struct lab *lab = g_ptr_array_index(labs, i); lab != NULL; lab = lab->translation) {
             g_ptr_array_add(names, lab->file);
             for (char **file = lab->files; *file != NULL; file++) {
                 g_ptr_array_add(names, *file);
@@ -381,7 +390,7 @@ GPtrArray *class_read(const GPtrArray *labs, const char *path, const struct grad
     g_autoptr(GHashTable) by_key = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     struct reading reading = {
         .path = path, .output = grading->output, .expected = expected, .students = students, .by_key = by_key};
-    reading.takes_any_python = grading->lab != NULL && (grading->lab->in_python != NULL || lab_is_python(grading->lab));
+    reading.lab = grading->lab;
     bool ok = true;
     if (grading->is_for_gradescope) {
         reading.only = student_of(&reading, "", "submission");

@@ -47,7 +47,7 @@ static void finish(const struct judged_work *work, const GError *error)
         student_note(student,
                      "A node acts differently in a process of its own, which is cheating or %s. "
                      "Read the code before you accept the points.",
-                     student->is_in_python ? "an oversight" : "a memory error");
+                     student->language == LAB_C ? "a memory error" : "an oversight");
     } else if (student->submission->excess != NULL && student->submission->points < student->submission->most) {
         student_note(student, "It was stopped, because it %s.", student->submission->excess);
     } else {
@@ -64,7 +64,7 @@ static void begin(struct student *student, const struct checking *checking, char
     struct child *judge = NULL;
     if (work.folder != NULL && student_copy(student, work.folder, &error)) {
         student->submission = submission_new(student->name);
-        student->submission->is_in_python = student->is_in_python;
+        student->submission->language = student->language;
         student->submission->extras = extras;
         judge = submission_begin(student->submission, checking, student->lab, work.folder);
     }
@@ -130,14 +130,17 @@ static GPtrArray *labs_with(const GPtrArray *labs, const struct lab *wanted)
 /* A class without any work still learns how C would be confined. */
 static struct checking_seconds seconds_for(const GPtrArray *students, const struct grading *grading)
 {
-    bool has_c = false, has_python = false;
+    struct checking_seconds seconds = {0};
     for (guint i = 0; i < students->len; i++) {
         const struct student *student = g_ptr_array_index(students, i);
-        has_c = has_c || (student->lab != NULL && !student->is_in_python);
-        has_python = has_python || (student->lab != NULL && student->is_in_python);
+        if (student->lab != NULL) {
+            seconds.of[student->language] = student->language == LAB_C ? grading->seconds : grading->python_seconds;
+        }
     }
-    return (struct checking_seconds){has_c || !has_python ? grading->seconds : 0,
-                                     has_python ? grading->python_seconds : 0};
+    if (seconds.of[LAB_PYTHON] + seconds.of[LAB_JAVA] == 0) {
+        seconds.of[LAB_C] = grading->seconds;
+    }
+    return seconds;
 }
 
 GPtrArray *grade_find_work(const GPtrArray *labs, const char *path, const struct grading *grading, GError **error)

@@ -11,7 +11,7 @@ struct grading {
     uint64_t seed;         /* where the ranges of seeds begin; 0: as lab.ini says */
     char **extras;         /* the further parts that count; may be NULL */
     unsigned jobs;
-    uint64_t seconds, python_seconds;
+    uint64_t seconds, python_seconds; /* the second is also for Java */
     struct submission_limits whole;
     bool is_interrupted; /* some students may have no grade for that reason */
     enum format format;

@@ -9,8 +9,8 @@
 
 #include <glib/gstdio.h>
 
-#include "checker/drivers/labs/lab.h"
 #include "checker/drivers/labs/sandbox/interpreter.h"
+#include "checker/drivers/labs/sandbox/jvm.h"
 #include "checker/drivers/labs/sandbox/runner.h"
 #include "protocol/base/ensure.h"
 #include "sim/base/host/installed.h"
@@ -28,7 +28,7 @@
 
 struct checking {
     char *folder; /* holds the work folders, and a cache for the labs' own programs that only judges can reach */
-    struct grading_state start, start_in_python;
+    struct grading_state starts[LAB_LANGUAGES];
     uint64_t first_seed;
 };
 
@@ -126,33 +126,34 @@ static void choose_for_c(struct grading_state *state)
 }
 
 /* No confinement is given up for the sake of an interpreter. */
-static void choose_for_python(struct grading_state *state)
+static void choose_for_others(struct grading_state *state, enum lab_language language)
 {
     while (state->confinement != CONFINED_BY_LIMITS && !does_work(state, false)) {
         state->confinement++;
     }
-    interpreter_choose(state);
+    (language == LAB_JAVA ? jvm_choose : interpreter_choose)(state);
 }
 
 static void choose_confinements(struct checking *checking, struct checking_seconds seconds)
 {
-    struct grading_state *state = &checking->start;
+    struct grading_state *first = &checking->starts[LAB_C];
     g_autofree char *bubblewrap = g_find_program_in_path("bwrap");
-    bool has_bubblewrap = bubblewrap != NULL && resolve(bubblewrap, state->bubblewrap, NULL);
-    state->confinement = has_bubblewrap ? CONFINED_BY_BUBBLEWRAP : CONFINED_BY_LANDLOCK;
+    bool has_bubblewrap = bubblewrap != NULL && resolve(bubblewrap, first->bubblewrap, NULL);
+    first->confinement = has_bubblewrap ? CONFINED_BY_BUBBLEWRAP : CONFINED_BY_LANDLOCK;
     if (!g_file_test("/proc/self/stat", G_FILE_TEST_EXISTS)) {
-        g_strlcpy(state->fault, "CPU time cannot be counted without /proc; mount it", sizeof state->fault);
+        g_strlcpy(first->fault, "CPU time cannot be counted without /proc; mount it", sizeof first->fault);
     }
-    checking->start_in_python = *state;
-    if (seconds.c > 0) {
-        choose_for_c(state);
+    checking->starts[LAB_PYTHON] = checking->starts[LAB_JAVA] = *first;
+    for (enum lab_language language = LAB_C; language < LAB_LANGUAGES; language++) {
+        struct grading_state *state = &checking->starts[language];
+        if (seconds.of[language] > 0 && language == LAB_C) {
+            choose_for_c(state);
+        } else if (seconds.of[language] > 0) {
+            choose_for_others(state, language);
+        }
+        state->limit_ms = seconds.of[language] * 1000;
+        state->work[0] = '\0';
     }
-    if (seconds.python > 0) {
-        choose_for_python(&checking->start_in_python);
-    }
-    state->limit_ms = seconds.c * 1000;
-    checking->start_in_python.limit_ms = seconds.python * 1000;
-    state->work[0] = checking->start_in_python.work[0] = '\0';
 }
 
 struct checking *checking_open(struct checking_seconds seconds, uint64_t first_seed, GError **error)
@@ -165,7 +166,7 @@ struct checking *checking_open(struct checking_seconds seconds, uint64_t first_s
     checking->folder = g_canonicalize_filename(folder, NULL);
     checking->first_seed = first_seed;
     g_free(folder);
-    if (!make_work_folder(checking, &checking->start, error)) {
+    if (!make_work_folder(checking, &checking->starts[LAB_C], error)) {
         checking_close(checking);
         return NULL;
     }
@@ -210,7 +211,11 @@ const char *checking_describe(const struct checking *checking)
         [CONFINED_BY_LANDLOCK] = WITHOUT_SANDBOX "  Landlock keeps them from other files.\n",
         [CONFINED_BY_LIMITS] = WITHOUT_SANDBOX "  They can read your files.\n",
     };
-    return lines[MAX(checking->start.confinement, checking->start_in_python.confinement)];
+    enum confinement weakest = CONFINED_BY_BUBBLEWRAP;
+    for (enum lab_language language = LAB_C; language < LAB_LANGUAGES; language++) {
+        weakest = MAX(weakest, checking->starts[language].confinement);
+    }
+    return lines[weakest];
 }
 
 /* ---- the judge's answer ---- */
@@ -354,7 +359,7 @@ struct child *submission_begin(struct submission *submission, const struct check
                                const char *folder)
 {
     g_autofree struct grading_state *state =
-        g_memdup2(submission->is_in_python ? &checking->start_in_python : &checking->start, sizeof checking->start);
+        g_memdup2(&checking->starts[submission->language], sizeof *checking->starts);
     g_autoptr(GError) error = NULL;
     submission->lab = (int)lab->number;
     bool ok = state->fault[0] == '\0' && resolve(lab->folder, state->lab, &error) &&

@@ -5,10 +5,8 @@
 #ifndef CHECKER_DRIVERS_LABS_GRADING_SUBMISSION_H
 #define CHECKER_DRIVERS_LABS_GRADING_SUBMISSION_H
 
-#include "checker/outcome.h"
+#include "checker/drivers/labs/lab.h"
 #include "sim/base/host/child.h"
-
-struct lab;
 
 struct submission_test {
     char *name, *title;
@@ -22,7 +20,7 @@ struct submission_test {
 
 struct submission {
     char *name; /* of the student */
-    bool is_in_python;
+    enum lab_language language;
     char **extras;      /* the further parts that count, if its lab has them; borrowed, and may be NULL */
     int lab;            /* its number */
     int points, most;   /* most 0: it could not be graded, which is not the student's fault */
@@ -42,7 +40,7 @@ struct checking;
 
 /* CPU seconds for each submission in a language; 0: the class has none in it. */
 struct checking_seconds {
-    uint64_t c, python;
+    uint64_t of[LAB_LANGUAGES];
 };
 
 /* Finds the strongest confinement that works on this machine.  `first_seed` is 0 for the lab's own seeds.  Returns NULL

@@ -34,8 +34,9 @@ struct grading_state {
     enum confinement confinement;
     bool ignores_cc; /* the compiler that CC names does not work in that confinement */
     char bubblewrap[PATH_MAX];
-    char python[PATH_MAX], python_libraries[PATH_MAX]; /* interpreter.h; "": the submission is in C */
+    char python[PATH_MAX], python_libraries[PATH_MAX]; /* interpreter.h; "": it is not in Python */
     char python_packages[PATH_MAX]; /* the search path for kazoo and greenlet; "": no program has needed it */
+    char java_home[PATH_MAX], java_host[PATH_MAX]; /* jvm.h; "": the submission is not in Java */
     char work[PATH_MAX], lab[PATH_MAX], submission[PATH_MAX];
     uint64_t limit_ms, used_ms;        /* CPU time of all runners */
     uint64_t unreaped_ms;              /* of those that died with their sandbox, so that no parent has inherited it */

@@ -88,20 +88,12 @@ static bool locate(const char *command, bool needs_kazoo, struct grading_state *
     return true;
 }
 
-/* It has to load a protocol or kazoo, so that no student is blamed for a library that it cannot reach. */
-static bool does_work(const struct grading_state *start, bool needs_kazoo)
+bool interpreter_answers(const struct grading_state *start, char *const *arguments, char *const *readable)
 {
     g_autofree struct grading_state *state = g_memdup2(start, sizeof *start);
     g_autofree struct runner *runner = g_new(struct runner, 1);
     state->limit_ms = TRIAL_MS;
     g_snprintf(state->submission, sizeof state->submission, "%s/" GRADING_OBJECTS, start->work);
-    g_autofree char *file = g_build_filename(state->submission, "trial.py", NULL);
-    if (!g_file_set_contents_full(file, TRIAL_FILE, -1, G_FILE_SET_CONTENTS_NONE, 0600, NULL)) {
-        return false;
-    }
-    g_auto(GStrv) arguments =
-        needs_kazoo ? interpreter_arguments_of_programs(state, (char *[]){NULL}) : interpreter_arguments(state, file);
-    g_auto(GStrv) readable = interpreter_readable(state, (char *[]){file, NULL});
     g_autoptr(GString) greeting = g_string_new("{\"zksim\":1}\n");
     runner_start(runner, state, (const char *const *)arguments, (const char *const *)readable, false);
     runner_send(runner, greeting);
@@ -111,6 +103,19 @@ static bool does_work(const struct grading_state *start, bool needs_kazoo)
     }
     runner_stop(runner);
     return works;
+}
+
+/* It has to load a protocol or kazoo, so that no student is blamed for a library that it cannot reach. */
+static bool does_work(const struct grading_state *state, bool needs_kazoo)
+{
+    g_autofree char *file = g_build_filename(state->work, GRADING_OBJECTS, "trial.py", NULL);
+    if (!g_file_set_contents_full(file, TRIAL_FILE, -1, G_FILE_SET_CONTENTS_NONE, 0600, NULL)) {
+        return false;
+    }
+    g_auto(GStrv) arguments =
+        needs_kazoo ? interpreter_arguments_of_programs(state, (char *[]){NULL}) : interpreter_arguments(state, file);
+    g_auto(GStrv) readable = interpreter_readable(state, (char *[]){file, NULL});
+    return interpreter_answers(state, arguments, readable);
 }
 
 static void choose(struct grading_state *state, bool needs_kazoo, const char *remedy)

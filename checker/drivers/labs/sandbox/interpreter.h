@@ -20,6 +20,9 @@ void interpreter_choose(struct grading_state *state);
 /* The same for a Python that runs programs.  It also sets state->python_packages. */
 void interpreter_choose_with_kazoo(struct grading_state *state);
 
+/* Whether a runner with these arguments answers the greeting of the line protocol. */
+bool interpreter_answers(const struct grading_state *start, char *const *arguments, char *const *readable);
+
 /* Returns the arguments of a runner (runner.h) that speaks the line protocol for that file. */
 char **interpreter_arguments(const struct grading_state *state, const char *file);
 

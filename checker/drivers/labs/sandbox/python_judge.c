@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "checker/drivers/labs/sandbox/interpreter.h"
+#include "checker/drivers/labs/sandbox/jvm.h"
 #include "checker/drivers/labs/sandbox/lives.h"
 #include "checker/drivers/labs/sandbox/runner.h"
 #include "sim/base/files/folder.h"
@@ -67,12 +68,12 @@ static char **files_of(const struct plugin_program *program, char *const *comman
     return g_strv_builder_end(files);
 }
 
-static bool may_run(char *const *files, GError **error)
+static bool may_run(char *const *files, bool is_java, GError **error)
 {
     const struct grading_state *state = judge.state;
     for (; *files != NULL; files++) {
         bool is_known = folder_holds(state->submission, *files) || folder_holds(state->lab, *files);
-        if (!g_path_is_absolute(*files) || !is_known || state->python[0] == '\0') {
+        if (!g_path_is_absolute(*files) || !is_known || *(is_java ? state->java_home : state->python) == '\0') {
             g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE,
                         "%s: the grader runs only files of the submission and of the lab, in the submission's language",
                         *files);
@@ -94,25 +95,39 @@ static bool find_kazoo(GError **error)
     return state->fault[0] == '\0';
 }
 
+static bool prepare_python(char *const *commands, char *const *files, char ***task, char ***readable, GError **error)
+{
+    const struct grading_state *state = judge.state;
+    if (commands != NULL && !find_kazoo(error)) {
+        return false;
+    }
+    *task =
+        commands != NULL ? interpreter_arguments_of_programs(state, commands) : interpreter_arguments(state, files[0]);
+    *readable = interpreter_readable(state, files);
+    return true;
+}
+
 static bool admit(const struct plugin_program *program, struct exec_command *command, GError **error)
 {
     const struct grading_state *state = judge.state;
     g_auto(GStrv) commands = exec_has_programs(program) ? exec_programs_of(program) : NULL;
     g_auto(GStrv) files = files_of(program, commands);
-    if (!may_run(files, error) || (commands != NULL && !find_kazoo(error))) {
+    g_auto(GStrv) task = NULL;
+    g_auto(GStrv) readable = NULL;
+    const bool is_java = exec_has_java(program);
+    if (!may_run(files, is_java, error) || !(is_java ? jvm_prepare(state, program, &task, &readable, error)
+                                                     : prepare_python(commands, files, &task, &readable, error))) {
         return false;
     }
-    g_auto(GStrv) task =
-        commands != NULL ? interpreter_arguments_of_programs(state, commands) : interpreter_arguments(state, files[0]);
     g_auto(GStrv) arguments = runner_arguments(state, (const char *const *)task);
-    g_auto(GStrv) readable = interpreter_readable(state, files);
     const struct confined_process process = runner_process(arguments, (const char *const *)readable);
     struct confined_command *confined = confine_prepare(state, &process);
     *command = (struct exec_command){.words = confined->words,
                                      .environment = confined->environment,
                                      .folder = g_strdup(state->submission),
                                      .prepare = enter,
-                                     .context = confined};
+                                     .context = confined,
+                                     .is_jvm = is_java};
     return true;
 }
 

@@ -3,7 +3,7 @@
  * The judge speaks the line protocol with that process, and checks each output as it does for any external program.
  * So the process sees nothing but the inputs of its own nodes.  The lab's files are confined too, because they read
  * what the student's nodes send.  The programs of a scenario share one confinement, in which each copy is a process.
- * Any other external program is refused.
+ * In Java they share one JVM (jvm.h).  Any other external program is refused.
  */
 #ifndef CHECKER_DRIVERS_LABS_SANDBOX_PYTHON_JUDGE_H
 #define CHECKER_DRIVERS_LABS_SANDBOX_PYTHON_JUDGE_H

@@ -13,7 +13,8 @@
 /* A runner is `zksim RUNNER_OPTION ...` (runner_main.h).  It sends RUNNER_READY before it touches the submission. */
 #define RUNNER_OPTION "--runner-of-lab-grade"
 #define RUNNER_READY 1
-#define RUNNER_OF_PROGRAMS "programs" /* a task */
+#define RUNNER_OF_PROGRAMS "programs" /* tasks */
+#define RUNNER_OF_JAVA "java"
 
 struct runner {
     struct grading_state *state;

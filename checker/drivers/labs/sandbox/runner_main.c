@@ -335,6 +335,19 @@ static _Noreturn void become_python(const char *libraries, const char *packages,
     _exit(STATUS_USAGE);
 }
 
+/* ---- Java ---- */
+
+/* glibc would reserve 64 MiB of addresses for each of many threads. */
+static _Noreturn void become_java(char **words)
+{
+    g_auto(GStrv) environment =
+        g_environ_setenv(g_environ_setenv(NULL, "LC_ALL", "C.UTF-8", TRUE), "MALLOC_ARENA_MAX", "1", TRUE);
+    if ((system_calls_restrict_jvm() || !own.is_strict) && write(STDOUT_FILENO, (const char[]){RUNNER_READY}, 1) == 1) {
+        execve(words[0], words, environment);
+    }
+    _exit(STATUS_USAGE);
+}
+
 /* ---- beginning ---- */
 
 /* What zksim or the student prints is lost, and does not get into the transcript. */
@@ -364,6 +377,8 @@ void runner_main(int *argc, char ***argv)
         become_python(words[FIRST], NULL, words + SECOND);
     } else if (strcmp(words[TASK], RUNNER_OF_PROGRAMS) == 0 && *argc > THIRD) {
         become_python(words[FIRST], words[SECOND], words + THIRD);
+    } else if (strcmp(words[TASK], RUNNER_OF_JAVA) == 0 && *argc > FIRST) {
+        become_java(words + FIRST);
     }
     greet_judge();
     if (strcmp(words[TASK], "compile") == 0 && *argc > THIRD) {

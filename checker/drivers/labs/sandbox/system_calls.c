@@ -4,10 +4,12 @@
 #include <fcntl.h>
 #include <glib.h>
 #include <linux/futex.h>
+#include <linux/sched.h>
 #include <seccomp.h>
 #include <signal.h>
 #include <stdint.h>
 #include <sys/ioctl.h>
+#include <sys/socket.h>
 #include <sys/time.h>
 #include <unistd.h>
 
@@ -143,6 +145,30 @@ static bool restrict_calls(bool may_execute, bool is_router)
 bool system_calls_restrict(bool may_execute)
 {
     return restrict_calls(may_execute, false);
+}
+
+/* ---- Java ---- */
+
+/* A JVM has threads, which wait for each other and signal each other. */
+static const int jvm_calls[] = {
+    SCMP_SYS(futex),     SCMP_SYS(exit),   SCMP_SYS(sched_yield), SCMP_SYS(clock_nanosleep),
+    SCMP_SYS(nanosleep), SCMP_SYS(rseq),   SCMP_SYS(times),       SCMP_SYS(restart_syscall),
+    SCMP_SYS(fstatfs),   SCMP_SYS(statfs), SCMP_SYS(getcpu),
+};
+
+/* No filter can read the flags of clone3(), so it seems to be missing, and the C library calls clone().  The JDK needs
+ * a pair of sockets to close files; they lead only to each other. */
+bool system_calls_restrict_jvm(void)
+{
+    scmp_filter_ctx filter = new_filter(SCMP_ACT_ERRNO(EPERM));
+    bool ok = filter != NULL && allow_running(filter) && allow_starting(filter) &&
+              allow_all(filter, jvm_calls, G_N_ELEMENTS(jvm_calls)) &&
+              allow_if(filter, SCMP_SYS(clone), MASKED(0, CLONE_THREAD, CLONE_THREAD)) &&
+              allow_if(filter, SCMP_SYS(tgkill), EQUAL(0, getpid())) &&
+              allow_if(filter, SCMP_SYS(socketpair), EQUAL(1, SOCK_STREAM)) &&
+              seccomp_rule_add(filter, SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(clone3), 0) == 0 && seccomp_load(filter) == 0;
+    seccomp_release(filter);
+    return ok;
 }
 
 /* ---- programs ---- */

@@ -17,4 +17,7 @@ bool system_calls_restrict(bool may_execute);
  * hexadecimal.  That one takes these calls away again, and the right to become another program. */
 char *system_calls_restrict_router(void);
 
+/* For a process that becomes a JVM: it may also have threads. */
+bool system_calls_restrict_jvm(void);
+
 #endif
