@@ -177,7 +177,7 @@ expect 1 'fails with seed 70' "$zksim" lab check work --lab copy --test caught -
 expect 0 'found nothing in 5 runs' "$zksim" lab check copy/solution --lab copy --test cleared --seeds 70..74
 expect 2 'in place of --seed' "$zksim" lab check work --lab copy --seeds 1..5 --seed 3
 cp -r copy other && sed -i 's/^file=box.c/file=box.js/' other/lab.ini && mv other/start/box.{c,js}
-expect 2 'cannot grade box.js; write the lab in C, C++ or Python' "$zksim" lab start --lab other begun
+expect 2 'cannot grade box.js; write the lab in C, C++, Python or Java' "$zksim" lab start --lab other begun
 expect 2 "--with 'memry': the further parts are: memory" "$zksim" lab check work --lab copy --with memry
 mkdir -p class/{ann,bob}
 cp work/box.c class/ann

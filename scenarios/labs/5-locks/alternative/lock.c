@@ -252,6 +252,7 @@ static void begin_again(void)
         tell_store(READ);
         return;
     }
+    work.number++; /* so a late reply is not taken for one in the next turn */
     zksim_become(IDLE);
     unlock();
     lock();
@@ -313,10 +314,17 @@ static void wait_until_gone(char *path)
     zksim_zk_exists(path, watching, woken);
 }
 
+static void create_parent(const struct zksim_zk *news)
+{
+    if (news->what == ZKSIM_ZK_CONNECTED || news->what == ZKSIM_ZK_LOST) {
+        zksim_zk_create("/lock", NULL, 0, 0, create_parent);
+    }
+}
+
 static void session(const struct zksim_zk *news)
 {
     if (news->what == ZKSIM_ZK_CONNECTED && !is_ready) {
-        zksim_zk_create("/lock", NULL, 0, 0, NULL);
+        create_parent(news);
         is_ready = true;
     } else if (news->what == ZKSIM_ZK_CONNECTED) {
         try_lock(); /* answers may be lost */

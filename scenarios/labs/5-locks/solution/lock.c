@@ -48,6 +48,9 @@ static void created(const struct zksim_zk *news)
     }
 }
 
+/* The last znode that it has deleted.  A list that was asked for before that may still have it. */
+static int64_t given_back = -1;
+
 /* Perhaps an earlier request was done although its answer is lost.  So what counts is what is there. */
 static void look_at(const struct zksim_zk *news)
 {
@@ -57,7 +60,8 @@ static void look_at(const struct zksim_zk *news)
     for (int i = 0; news->what == ZKSIM_ZK_OK && news->children[i] != NULL; i++) {
         const char *name = news->children[i];
         bool is_mine = strncmp(name, zksim_name(zksim_self()), strlen(zksim_name(zksim_self()))) == 0;
-        if (is_mine && !wants) {
+        if (is_mine && (!wants || place(name) <= given_back)) {
+            given_back = place(name) > given_back ? place(name) : given_back;
             snprintf(path, sizeof path, "/lock/%s", name);
             zksim_zk_delete(path, -1, NULL);
         } else if (is_mine && (mine == NULL || place(name) < place(mine))) {
@@ -194,6 +198,7 @@ static void begin_again(void)
         tell_store(READ);
         return;
     }
+    work.number++; /* so a late reply is not taken for one in the next turn */
     zksim_become(IDLE);
     unlock();
     lock();
@@ -253,10 +258,17 @@ static void wait_until_gone(char *path)
     zksim_zk_exists(path, watching, woken);
 }
 
+static void create_parent(const struct zksim_zk *news)
+{
+    if (news->what == ZKSIM_ZK_CONNECTED || news->what == ZKSIM_ZK_LOST) {
+        zksim_zk_create("/lock", NULL, 0, 0, create_parent);
+    }
+}
+
 static void session(const struct zksim_zk *news)
 {
     if (news->what == ZKSIM_ZK_CONNECTED && !is_ready) {
-        zksim_zk_create("/lock", NULL, 0, 0, NULL);
+        create_parent(news);
         is_ready = true;
     } else if (news->what == ZKSIM_ZK_CONNECTED) {
         try_lock(); /* answers may be lost */

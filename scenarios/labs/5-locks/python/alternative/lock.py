@@ -158,9 +158,13 @@ class _Worker(zksim.Node):
     def __woken(self, news: News) -> None:
         self.try_lock()
 
+    def __create_parent(self, news: News) -> None:
+        if news.what in (What.CONNECTED, What.LOST):
+            zksim.zk_create("/lock", then=self.__create_parent)
+
     def __session(self, news: News) -> None:
         if news.what == What.CONNECTED and not self._has_zookeeper:
-            zksim.zk_create("/lock")
+            self.__create_parent(news)
             self._has_zookeeper = True
         elif news.what == What.CONNECTED:
             self.try_lock()  # answers may be lost

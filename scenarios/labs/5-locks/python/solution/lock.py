@@ -160,9 +160,13 @@ class _Worker(zksim.Node):
     def __woken(self, news: News) -> None:
         self.try_lock()
 
+    def __create_parent(self, news: News) -> None:
+        if news.what in (What.CONNECTED, What.LOST):
+            zksim.zk_create("/lock", then=self.__create_parent)
+
     def __session(self, news: News) -> None:
         if news.what == What.CONNECTED and not self._has_zookeeper:
-            zksim.zk_create("/lock")
+            self.__create_parent(news)
             self._has_zookeeper = True
         elif news.what == What.CONNECTED:
             self.try_lock()  # answers may be lost
@@ -186,6 +190,7 @@ class Worker(_Worker):
     def start(self) -> None:
         self.wants = False  # the lock, or has it already
         self.has = False  # the lock, as far as it knows
+        self.given_back = -1  # the last znode that it has deleted.  A list that was asked for before may still have it
 
     def lock(self) -> None:
         self.wants = True
@@ -204,10 +209,12 @@ class Worker(_Worker):
             return
         queue = sorted(news.children, key=place)
         mine = [name for name in queue if name.startswith(f"{zksim.me()}-")]
+        while mine and (not self.wants or place(mine[0]) <= self.given_back):
+            self.given_back = max(self.given_back, place(mine[0]))
+            zksim.zk_delete(f"/lock/{mine.pop(0)}")
         if not self.wants:
-            for name in mine:
-                zksim.zk_delete(f"/lock/{name}")
-        elif not mine:
+            return
+        if not mine:
             zksim.zk_create(f"/lock/{zksim.me()}-", then=self.created, ephemeral=True, sequential=True)
         elif mine[0] == queue[0]:
             self.has = True
