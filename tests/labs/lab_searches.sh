@@ -26,6 +26,11 @@ expect_status 0 grep -E 'seconds +node-1 +node-2' story
 expect_status 0 env -C work sh -c "$(grep 'zksim explore' story | sed "s|zksim|$zksim|"); test -s found.schedule"
 expect 1 '"end_reason": "steps"' env -C work "$zksim" explore ../lab/t.scn --search states --format json
 
+# A student is told why a test says nothing, but not what only the lab's author can mend.
+expect 1 'Incomplete: ' check 0 '' "${wide[@]}" 'sometimes loses'
+cp out story
+expect_status 1 grep 'stopped at its limit of steps' story
+
 # ---- the search by replay adds two faults, also where no state can be saved ----
 twice=('explore crashes 2' 'explore restarts 2' 'explore timeouts 0')
 expect 0 '1 of 1 point' check 2 'seeds=1..20' "${twice[@]}"
@@ -35,7 +40,7 @@ expect 0 2 grep -c '^point ' story
 expect 1 'The search has added these faults' env -C work sh -c "$(grep 'zksim lab check' story | sed "s|zksim|$zksim|")"
 expect 0 '1 of 1 point' check 0 'seeds=1..1\nreplays=t.scn:1..3' "${twice[@]}"
 expect 1 'The search has added these faults' check 3 '' "${twice[@]}"
-expect 0 '1 of 1 point' check 3 '' 'explore crashes 1' 'explore restarts 1' 'explore timeouts 0'
+expect 0 '1 of 1 point' check 3 '' 'explore crashes 1' 'explore timeouts 0' 'always requests answered within 9s'
 expect 2 "'replays' needs seeds" check 0 'seeds=1..1\nreplays=t.scn:explore'
 
 # ---- the labs' own searches ----

@@ -12,6 +12,8 @@
 
 #define STATES_OF_WALKS "100000000" /* so that only their steps end them */
 
+enum { CODE_DIED, CODE_REFUSED }; /* codes of USAGE_ERROR */
+
 /* A student's nodes can use up the memory, but they can neither kill the search nor fill the disk. */
 static bool is_machines_fault(const struct child *child)
 {
@@ -43,7 +45,9 @@ static char *output_of(const char *const *arguments, unsigned seconds, GError **
         return NULL;
     }
     if (child->status > STATUS_BROKEN || child->output->len == 0) {
-        g_set_error_literal(error, USAGE_ERROR, 0, *said == '\0' ? "the search died" : said);
+        const bool is_refused = child->end == CHILD_EXITED && child->status == STATUS_USAGE;
+        g_set_error_literal(error, USAGE_ERROR, is_refused ? CODE_REFUSED : CODE_DIED,
+                            *said == '\0' ? "the search died" : said);
         return NULL;
     }
     return g_strdup(child->output->str);
@@ -180,34 +184,43 @@ static bool judge_exhaustive(const struct search *search, const command_answer *
     return true;
 }
 
-static bool search_and_walk(struct search search, GString *reason, GString *notes, struct lab_result *result,
-                            GError **error)
+/* The walks only add to a search that counts, so nothing but a violation costs points. */
+static bool walk(struct search search, uint64_t steps, GString *reason, GString *notes, struct lab_result *result,
+                 GError **error)
 {
+    search.walk_steps = search.scenario->explore.steps != 0 ? search.scenario->explore.steps : steps;
     g_autoptr(command_answer) answer = explore(&search, error);
     if (answer == NULL || answer_violation(answer, NULL) != NULL) {
+        g_string_truncate(reason, 0);
         return answer != NULL && tell(&search, answer, result, error);
     }
-    if (!judge_exhaustive(&search, answer, reason, notes, result)) {
+    g_autofree char *name = g_path_get_basename(search.part->scenario);
+    if (!is_conclusive(answer->explore.end)) {
+        g_string_append_printf(notes, "  %s: the random walks ended before their steps did\n", name);
         return true;
     }
-    if (answer->explore.reaches_limit) {
-        search.walk_steps =
-            search.scenario->explore.steps != 0 ? search.scenario->explore.steps : answer->explore.steps;
-        g_autoptr(command_answer) walked = explore(&search, error);
-        if (walked == NULL || answer_violation(walked, NULL) != NULL) {
-            g_string_truncate(reason, 0);
-            return walked != NULL && tell(&search, walked, result, error);
-        }
-        /* What lies deeper than the search has come may still have happened in a walk. */
-        g_autoptr(GString) unseen = g_string_new(NULL);
-        g_autoptr(GString) repeated_notes = g_string_new(NULL);
-        judge_idle("", search.scenario, walked, unseen, repeated_notes);
-        if (unseen->len == 0 && walked->checks->len > 0) {
-            g_string_truncate(reason, 0);
-        }
+    /* What lies deeper than the search has come may still have happened in a walk. */
+    g_autoptr(GString) unseen = g_string_new(NULL);
+    g_autoptr(GString) repeated_notes = g_string_new(NULL);
+    judge_idle(name, search.scenario, answer, unseen, repeated_notes);
+    if (unseen->len == 0) {
+        g_string_truncate(reason, 0);
     }
-    result->is_idle = reason->len > 0;
     return true;
+}
+
+static bool judge_search(const struct search *search, const command_answer *answer, GString *reason, GString *notes,
+                         struct lab_result *result, GError **error)
+{
+    if (answer_violation(answer, NULL) != NULL) {
+        return tell(search, answer, result, error);
+    }
+    if (!judge_exhaustive(search, answer, reason, notes, result)) {
+        return true;
+    }
+    bool ok = !answer->explore.reaches_limit || walk(*search, answer->explore.steps, reason, notes, result, error);
+    result->is_idle = reason->len > 0;
+    return ok;
 }
 
 enum lab_search_end lab_search(const struct lab_part *part, const struct scenario *scenario, uint64_t seed,
@@ -220,12 +233,14 @@ enum lab_search_end lab_search(const struct lab_part *part, const struct scenari
         return LAB_SEARCH_FAILED;
     }
     g_autofree char *schedule = g_build_filename(folder, "found.schedule", NULL);
-    if (search_and_walk((struct search){part, scenario, schedule, .seed = seed}, reason, notes, result, &problem)) {
-        return LAB_SEARCH_DONE;
+    const struct search search = {part, scenario, schedule, .seed = seed};
+    g_autoptr(command_answer) answer = explore(&search, &problem);
+    if (answer != NULL) {
+        return judge_search(&search, answer, reason, notes, result, error) ? LAB_SEARCH_DONE : LAB_SEARCH_FAILED;
     }
     /* The variables of C can always be saved, but not those of Python, which may hold a generator. */
     const struct plugin_program *program = scenario->plugins.program;
-    if (problem->domain == USAGE_ERROR && result->why == NULL && program != NULL && program_is_external(program)) {
+    if (g_error_matches(problem, USAGE_ERROR, CODE_REFUSED) && program != NULL && program_is_external(program)) {
         g_autofree char *name = g_path_get_basename(part->scenario);
         g_string_append_printf(notes, "  %s was searched by replay: %s\n", name,
                                g_strdelimit(problem->message, "\n", ' '));

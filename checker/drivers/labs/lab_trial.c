@@ -108,7 +108,7 @@ static bool simulate(const struct trial *trial, const struct run *run, const str
         failure.reason = reason->len == 0 ? NULL : reason->str;
         return tell(trial, run, failure, error);
     }
-    if (run->part->frame == NULL && run->added == NULL) {
+    if (run->part->frame == NULL && run->added == NULL && !run->part->explores) {
         lab_tally_add(trial->tally, run->part, run->seed, trial->record);
     }
     return true;

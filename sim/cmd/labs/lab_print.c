@@ -195,16 +195,34 @@ static void add_notes(const struct lab *lab, const struct lab_score *score, GStr
     }
 }
 
+/* A gap that costs no points is one of the lab, which a student cannot mend. */
+static void add_gaps(const struct lab *lab, const struct lab_score *score, GString *out)
+{
+    struct check_outcome own = {0};
+    for (guint i = 0; i < lab->tests->len; i++) {
+        if (score->results[i].has_run && !score->results[i].passed) {
+            struct lab_result result = score->results[i];
+            struct check_outcome of_test = {0};
+            result.notes = NULL;
+            lab_test_outcome(lab->tests->pdata[i], &result, &of_test);
+            outcome_add(&own, &of_test);
+            outcome_clear(&of_test);
+        }
+    }
+    const bool tells_all = score->is_for_author || outcome_status(&score->outcome) > STATUS_BROKEN;
+    const struct check_outcome *told = tells_all ? &score->outcome : &own;
+    if (outcome_status(told) > STATUS_BROKEN ||
+        (outcome_result(told) == RESULT_INCOMPLETE && (tells_all || told->asked > 0))) {
+        g_autofree char *gaps = outcome_gaps_text(told);
+        g_string_append_printf(out, "Incomplete: %s\n", gaps);
+    }
+    outcome_clear(&own);
+}
+
 static void add_conclusion(const struct lab *lab, const struct lab_score *score, bool tells_all, GString *out)
 {
     g_string_append_printf(out, "%4u of %s\n", score->points, COUNTED(score->most, "point"));
-    /* A gap that costs no points is one of the lab, which a student cannot mend. */
-    const bool is_told = score->is_for_author || outcome_status(&score->outcome) != STATUS_AS_EXPECTED;
-    if (is_told &&
-        (outcome_result(&score->outcome) == RESULT_INCOMPLETE || outcome_status(&score->outcome) > STATUS_BROKEN)) {
-        g_autofree char *gaps = outcome_gaps_text(&score->outcome);
-        g_string_append_printf(out, "Incomplete: %s\n", gaps);
-    }
+    add_gaps(lab, score, out);
     if (score->is_for_author) {
         add_notes(lab, score, out);
     }

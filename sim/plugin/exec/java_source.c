@@ -38,7 +38,7 @@ bool java_source_has_libraries(GError **error)
     return true;
 }
 
-static char *with_libraries(const char *first)
+char *java_source_class_path(const char *first)
 {
     GString *path = g_string_new(first);
     for (size_t i = 0; i < G_N_ELEMENTS(libraries); i++) {
@@ -59,7 +59,7 @@ static bool fail_to_write(const char *path, GError **error)
 static bool run_compiler(const struct jdk *jdk, const char *folder, const char *name, GError **error)
 {
     g_autofree char *own_library = g_build_filename(jdk->results, "library", NULL);
-    g_autofree char *class_path = with_libraries(own_library);
+    g_autofree char *class_path = java_source_class_path(own_library);
     g_autofree char *file = g_strconcat(*name == '-' || *name == '@' ? "./" : "", name, NULL);
     g_auto(GStrv) environment = jdk_environment();
     const struct child_options options = {.limits.cpu_seconds = COMPILER_SECONDS,
@@ -71,7 +71,8 @@ static bool run_compiler(const struct jdk *jdk, const char *folder, const char *
                                  "-XX:TieredStopAtLevel=1",
                                  "-XX:+UseSerialGC",
                                  "-XX:-UsePerfData",
-                                 JDK_SMALL_OPTIONS,
+                                 "-Xmx512m",
+                                 JDK_SMALL_CLASS_SPACE,
                                  "-m",
                                  "jdk.compiler/com.sun.tools.javac.Main",
                                  "-g",
@@ -95,9 +96,10 @@ static bool run_compiler(const struct jdk *jdk, const char *folder, const char *
     if (child->end != CHILD_OVER_CPU) {
         lost_require(child, "the Java compiler");
     }
-    /* Its complaints about a source begin with the file's name, and may quote anything. */
-    if (!g_str_has_prefix(child->errors->str, file)) {
-        jvm_limits_check(child->output->str);
+    jvm_limits_check(child->output->str); /* the JVM's own words; the compiler's may quote the source */
+    if (g_regex_match_simple("^\\S+:\\d+: error: error while writing ", child->errors->str, G_REGEX_RAW, 0)) {
+        errno = ENOSPC;
+        return fail_to_write(folder, error);
     }
     g_autofree char *said = g_utf8_make_valid(g_strchomp(child->errors->str), -1);
     g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE, "%s does not compile:\n%s", name,
@@ -153,13 +155,18 @@ bool java_source_compile(const struct jdk *jdk, const char *path, struct java_so
     g_autofree char *all = g_strjoin("\n", jdk->results, name, text, NULL);
     g_autofree char *key = g_compute_checksum_for_string(G_CHECKSUM_SHA256, all, -1);
     source->classes = cache_path(CACHE_CLASSES, key);
+    if (strchr(source->classes, ':') != NULL) {
+        g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_MACHINE,
+                    "%s: a class path cannot have a colon; set XDG_CACHE_HOME to another folder", source->classes);
+        return false;
+    }
     cache_use(source->classes);
     if (!g_file_test(source->classes, G_FILE_TEST_IS_DIR) && !compile(jdk, name, text, source->classes, error)) {
         return false;
     }
     cache_hold(source->classes); /* until zksim ends, because a JVM may load a class at any time */
     g_autofree char *stem = g_strndup(name, strlen(name) - strlen(".java"));
-    source->class_path = with_libraries(source->classes);
+    source->class_path = java_source_class_path(source->classes);
     source->main_class = find_class(source->classes, stem);
     if (source->main_class == NULL) {
         g_set_error(error, PROGRAM_ERROR, PROGRAM_ERROR_FILE, "%s has no class %s; name its main class after the file",

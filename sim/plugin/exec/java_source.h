@@ -19,6 +19,9 @@ struct java_source {
 /* False with an error that names the packages to install, unless the libraries are there. */
 bool java_source_has_libraries(GError **error);
 
+/* Returns a new class path with that entry and the libraries. */
+char *java_source_class_path(const char *first);
+
 /* `path` is absolute.  False with an error of the domain PROGRAM_ERROR. */
 bool java_source_compile(const struct jdk *jdk, const char *path, struct java_source *source, GError **error);
 void java_source_clear(struct java_source *source);

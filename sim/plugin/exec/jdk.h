@@ -13,8 +13,8 @@
 
 #define JDK_PROGRAM_HOST "zksim.host.Host"
 
-/* With these, a JVM fits into the address space that a grader allows. */
-#define JDK_SMALL_OPTIONS "-Xmx512m", "-XX:CompressedClassSpaceSize=128m"
+/* With this, a JVM fits into the address space that a grader allows. */
+#define JDK_SMALL_CLASS_SPACE "-XX:CompressedClassSpaceSize=128m"
 
 struct jdk {
     char *home;

@@ -9,6 +9,7 @@
 #include "sim/base/host/status.h"
 #include "sim/base/text/quantity.h"
 #include "sim/plugin/contain.h"
+#include "sim/plugin/exec/supervisor.h"
 
 #define MIB (INT64_C(1) << 20)
 #define GIB (INT64_C(1) << 30)
@@ -80,8 +81,10 @@ void jvm_limits_check(const char *words)
         if (strstr(words, signs[i].words) == NULL) {
             continue;
         }
-        /* A lab's tests need a small part of the heap, so the student's code has failed, and not the machine. */
-        if (contain_is_in_lab() && (signs[i].limit == LIMIT_HEAP || signs[i].limit == LIMIT_ARRAY)) {
+        /* A lab's tests need a small part of the heap, so the student's code has failed, and not the machine.  The
+         * other limits are a grader's own. */
+        if (contain_is_in_lab() &&
+            (signs[i].limit == LIMIT_HEAP || signs[i].limit == LIMIT_ARRAY || exec_supervisor != NULL)) {
             return;
         }
         fail(signs[i].limit);

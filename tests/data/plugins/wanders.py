@@ -4,7 +4,7 @@
 import zksim
 
 MISTAKE = zksim.setting("mistake", 0)
-wins = zksim.observation("wins")
+wins, loses = zksim.observation("wins"), zksim.observation("loses")
 starts = zksim.File("starts")
 
 

@@ -4,23 +4,22 @@
 
 #include "checker/drivers/labs/sandbox/interpreter.h"
 #include "checker/drivers/labs/sandbox/runner.h"
-#include "protocol/base/ensure.h"
 #include "sim/plugin/exec/exec.h"
 #include "sim/plugin/exec/java_source.h"
 
-/* The options that make it small take the place of the usual heap's. */
+#define MAVEN_REPOSITORY "/usr/share/maven-repo"
+
 static char **arguments_for(char *const *words)
 {
     g_autoptr(GStrvBuilder) all = g_strv_builder_new();
-    g_strv_builder_add_many(all, RUNNER_OF_JAVA, *words, JDK_SMALL_OPTIONS, NULL);
-    ensure(g_str_has_prefix(words[1], "-Xmx"));
-    for (words += 2; *words != NULL; words++) {
+    g_strv_builder_add_many(all, RUNNER_OF_JAVA, *words, JDK_SMALL_CLASS_SPACE, NULL);
+    for (words++; *words != NULL; words++) {
         g_strv_builder_add(all, *words);
     }
     return g_strv_builder_end(all);
 }
 
-/* Debian keeps the JDK's configuration in /etc, behind links. */
+/* Debian keeps the JDK's configuration in /etc, and some jars in its Maven repository, behind links. */
 static char **readable_for(const struct jdk *jdk, char *const *classes)
 {
     g_autoptr(GStrvBuilder) paths = g_strv_builder_new();
@@ -28,6 +27,9 @@ static char **readable_for(const struct jdk *jdk, char *const *classes)
     g_autofree char *file = realpath(link, NULL);
     g_autofree char *configuration = file == NULL ? NULL : g_path_get_dirname(file);
     g_strv_builder_add_many(paths, jdk->home, jdk->results, JAVA_SOURCE_JARS, configuration, NULL);
+    if (g_file_test(MAVEN_REPOSITORY, G_FILE_TEST_IS_DIR)) {
+        g_strv_builder_add(paths, MAVEN_REPOSITORY);
+    }
     for (; *classes != NULL; classes++) {
         g_strv_builder_add(paths, *classes);
     }
@@ -45,12 +47,18 @@ void jvm_choose(struct grading_state *state)
     g_strlcpy(state->java_home, jdk->home, sizeof state->java_home);
     g_strlcpy(state->java_host, jdk->results, sizeof state->java_host);
     g_autoptr(GStrvBuilder) builder = jdk_begin_command(jdk, JDK_PROGRAM_HOST);
+    /* It has to load Curator, so that no student is blamed for a library that it cannot reach. */
+    g_autofree char *class_path = java_source_class_path(jdk->asm_jar);
+    g_strv_builder_add_many(builder, "6", "trial", "/", "java", "-cp", class_path,
+                            "org.apache.curator.framework.CuratorFrameworkFactory", NULL);
     g_auto(GStrv) words = g_strv_builder_end(builder);
     g_auto(GStrv) arguments = arguments_for(words);
     g_auto(GStrv) readable = readable_for(jdk, (char *[]){NULL});
     if (!interpreter_answers(state, arguments, readable)) {
         g_snprintf(state->fault, sizeof state->fault,
-                   "%s does not work in the confinement; install Debian's default-jdk-headless", jdk->name);
+                   "%s with Curator does not work in the confinement; install Debian's default-jdk-headless and "
+                   "libcurator-recipes-java",
+                   jdk->name);
     }
 }
 

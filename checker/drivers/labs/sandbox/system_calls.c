@@ -149,11 +149,10 @@ bool system_calls_restrict(bool may_execute)
 
 /* ---- Java ---- */
 
-/* A JVM has threads, which wait for each other and signal each other. */
+/* A JVM has threads, which wait for each other. */
 static const int jvm_calls[] = {
-    SCMP_SYS(futex),     SCMP_SYS(exit),   SCMP_SYS(sched_yield), SCMP_SYS(clock_nanosleep),
-    SCMP_SYS(nanosleep), SCMP_SYS(rseq),   SCMP_SYS(times),       SCMP_SYS(restart_syscall),
-    SCMP_SYS(fstatfs),   SCMP_SYS(statfs), SCMP_SYS(getcpu),
+    SCMP_SYS(futex), SCMP_SYS(sched_yield),     SCMP_SYS(clock_nanosleep), SCMP_SYS(nanosleep), SCMP_SYS(rseq),
+    SCMP_SYS(times), SCMP_SYS(restart_syscall), SCMP_SYS(fstatfs),         SCMP_SYS(statfs),    SCMP_SYS(getcpu),
 };
 
 /* No filter can read the flags of clone3(), so it seems to be missing, and the C library calls clone().  The JDK needs
@@ -164,7 +163,7 @@ bool system_calls_restrict_jvm(void)
     bool ok = filter != NULL && allow_running(filter) && allow_starting(filter) &&
               allow_all(filter, jvm_calls, G_N_ELEMENTS(jvm_calls)) &&
               allow_if(filter, SCMP_SYS(clone), MASKED(0, CLONE_THREAD, CLONE_THREAD)) &&
-              allow_if(filter, SCMP_SYS(tgkill), EQUAL(0, getpid())) &&
+              allow_if(filter, SCMP_SYS(exit), MASKED(0, STATUS_OF_SIGNAL, 0)) &&
               allow_if(filter, SCMP_SYS(socketpair), EQUAL(1, SOCK_STREAM)) &&
               seccomp_rule_add(filter, SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(clone3), 0) == 0 && seccomp_load(filter) == 0;
     seccomp_release(filter);
