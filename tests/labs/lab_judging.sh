@@ -59,6 +59,7 @@ scenario() { # FILE TRICK LINE...
 }
 scenario copy/calm.scn 0 'always linearizable register' 'always query values.sql finds nothing'
 scenario copy/unhit.scn 0 'when box-1 sends ping kill box-1'
+scenario copy/partly.scn 0 'at 10ms kill box-2' 'every choose 400ms|1h pause any 2 boxs for 1ms'
 scenario copy/idle.scn 1 'always at most 1 works'
 scenario copy/if-any.scn 1 'always at most 1 works if any'
 scenario copy/unseen.scn 1 'sometimes works'
@@ -93,7 +94,7 @@ echo "SELECT 'Somebody was paused.', seq FROM v_faults WHERE fault = 'pause'" > 
 add_test() { printf '[%s]\ntitle=Test %s\npoints=1\n' "$1" "$1"; shift; printf '%s\n' "$@"; }
 {
     printf '\xef\xbb\xbf# a comment\n[lab]  \ntitle = Bug #3   # why\nminutes=1 ; so short\nfile=box.c\t\nmistaken=False\xc2\xa0\n'
-    add_test calm 'scenarios=calm.scn  unhit.scn:4..5 ' 'seeds=1..3 #three'
+    add_test calm 'scenarios=calm.scn  unhit.scn:4..5 partly.scn:1..8 ' 'seeds=1..3 #three'
     for name in idle if-any unseen unobserved exits forgets unknown hides; do add_test $name 'seeds=1..2'; done
     for name in floods chatters prints; do add_test $name 'seeds=1..1' 'events=300'; done
     for name in accuses stricter changed; do add_test $name 'seeds=1..1' 'faults=pause'; done
@@ -120,6 +121,8 @@ told() { sqlite3 :memory: "SELECT json_extract(value, '\$.$2') FROM json_each(re
 expect 0 'Lab: Bug #3\n' cat all.json
 expect 0 1 told calm points
 expect 0 "unhit.scn, with every seed: line 6, 'when box-1 sends ping kill box-1', never happened" told calm notes
+told calm notes > notes # a fault that is partial with some seeds and absent with the others is neither with every seed
+expect_status 1 grep partly.scn notes
 expect 0 1 told if-any points
 expect 0 "'always at most 1 works' had nothing to check" told idle why
 expect 0 "idle.scn --seed 70" told idle why

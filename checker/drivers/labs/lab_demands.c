@@ -225,13 +225,14 @@ static void count_sometimes(struct lab_tally *tally, const struct lab_part *part
     }
 }
 
-/* The reason why a line did nothing may differ between seeds. */
+/* The reason why a line did nothing may differ between seeds, but a line that did a part did something. */
 static void count_warning(struct lab_tally *tally, const struct lab_part *part, const struct record *record,
                           const struct warning_row *warning)
 {
     g_autofree char *text = record_copy(record, warning->text);
     bool is_of_line = warning->line != 0 && warning->kind != WARNING_NOTE;
-    g_autofree char *key = g_strdup_printf("%p %u %s", (const void *)part, warning->line, is_of_line ? "" : text);
+    g_autofree char *key =
+        g_strdup_printf("%p %u %d %s", (const void *)part, warning->line, (int)warning->kind, is_of_line ? "" : text);
     struct entry *entry = entry_for(tally->warnings, key, part, 0);
     if (entry->runs++ == 0) {
         entry->text = g_steal_pointer(&text);
