@@ -121,8 +121,8 @@ told() { sqlite3 :memory: "SELECT json_extract(value, '\$.$2') FROM json_each(re
 expect 0 'Lab: Bug #3\n' cat all.json
 expect 0 1 told calm points
 expect 0 "unhit.scn, with every seed: line 6, 'when box-1 sends ping kill box-1', never happened" told calm notes
-told calm notes > notes # a fault that is partial with some seeds and absent with the others is neither with every seed
-expect_status 1 grep partly.scn notes
+told calm notes > said # a fault that is partial with some seeds and absent with the others is neither with every seed
+expect_status 1 grep partly.scn said
 expect 0 1 told if-any points
 expect 0 "'always at most 1 works' had nothing to check" told idle why
 expect 0 "idle.scn --seed 70" told idle why

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# tests/labs/lab_searches.sh ZKSIM: a lab's searches find what no scenario aims at, and its feedback shows where to look.
+# tests/labs/lab_searches.sh ZKSIM: a lab's searches find what no scenario aims at, and its feedback shows where.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 1
 zksim=$(realpath "$1")
@@ -13,7 +13,8 @@ touch lab/{start/wanders.py,README.md,hints.md}
 
 check() { # MISTAKE KEY LINE...: one test with these lines in its scenario
     printf '[lab]\ntitle=Searches\nminutes=1\nfile=wanders.py\n[t]\ntitle=T\npoints=1\n%b\n' "$2" > lab/lab.ini
-    printf '%s\n' 'protocol wanders.py' 'nodes 2 node' "set mistake $1" 'always at most 1 wins if any' 'run for 5s' "${@:3}" > lab/t.scn
+    printf '%s\n' 'protocol wanders.py' 'nodes 2 node' "set mistake $1" 'always at most 1 wins if any' \
+        'run for 5s' "${@:3}" > lab/t.scn
     "$zksim" lab check work --lab lab --report /dev/null
 }
 
@@ -62,11 +63,13 @@ mistake 7 two-copies-are-enough 'contradict each other' varied-minority.scn
 
 # ---- feedback ----
 mistake 8 keeps-its-copies ': stale' cut-off.scn 1..25
-member=$(awk '/ seconds / { n = split($0, names) } /: stale/ { sub(/ *\|[-<].*/, "|"); print names[gsub(/\|/, "") + 1] }' story)
+member=$(awk '/ seconds / { n = split($0, names) }
+    /: stale/ { sub(/ *\|[-<].*/, "|"); print names[gsub(/\|/, "") + 1] }' story)
 expect_status 0 grep -E "~~~ partition [^|]*$member" story
 mistake 5 refuses-equal-token "'written' 0 times, 'refused' " sleeps.scn
 expect_status 0 grep -e '- refused -' story
 expect_status 1 grep -E 'ACK|PROPOSAL|COMMIT' story
-expect 0 '2 runs, 0 not as expected' env -C "$labs/1-exactly-once/solution" "$zksim" sweep labs/1-exactly-once/several --seeds 1..2
+expect 0 '2 runs, 0 not as expected' env -C "$labs/1-exactly-once/solution" \
+    "$zksim" sweep labs/1-exactly-once/several --seeds 1..2
 
 conclude lab_searches

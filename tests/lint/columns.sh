@@ -11,5 +11,6 @@ wide=$({
     git diff -z --name-only --find-renames --diff-filter=A "$since" -- "${sources[@]}"
     git ls-files -z --others --exclude-standard -- "${sources[@]}"
 } | { LC_ALL=C.UTF-8 xargs -0 -r grep -HInE '^.{121}' || true; } |
+    sed -E '/^[^:]*\.scn:[0-9]+:program /d' | # a scenario cannot continue a command on the next line
     sed -E 's/^([^:]*:[0-9]+):.*/\1: this line has more than 120 columns/')
 [ -z "$wide" ] || { echo "$wide" >&2; exit 1; }

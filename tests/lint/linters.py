@@ -112,11 +112,15 @@ LINTERS = {
     "scripts-mypy-labs": mypy("scenarios/labs/*/python/*/*.py", 1, options=""),
     "scripts-mypy-kazoo-labs": mypy("scenarios/labs/*.py :!scenarios/labs/*/python/*/*.py", 1),
     "java-checkstyle": Linter('checkstyle -c tests/lint/checkstyle.xml "$@"',
-                              within("sim/plugin/java scenarios/programs tests/java", "*.java")
+                              within("sim/plugin/java scenarios/programs scenarios/labs tests/java", "*.java")
                               + " tests/apache/CuratorBugs.java", 200, "tests/lint/checkstyle.xml",
                               "checkstyle --version"),
-    "java-javac": Linter('tests/lint/javac.sh "$@"', f"{JAVA_USERS} :!*/systems/*",
+    "java-javac": Linter('tests/lint/javac.sh "$@"', f"{JAVA_USERS} :!*/systems/* :!scenarios/labs",
                          reads="sim/plugin/java tests/lint/javac.sh", version="javac -version && ls /usr/share/java"),
+    # The files of a lab have one name, so javac cannot take two at once.
+    "java-javac-labs": Linter('javac --release 17 -proc:none -Xlint:all,-path -Werror -d "build/java-labs/$1" '
+                              '-cp /usr/share/java/curator-recipes.jar "$1"', "scenarios/labs/*.java", 1,
+                              version="javac -version && ls /usr/share/java"),
     "tidy-scenarios": tidy(PROTOCOLS, SCENARIO_C),
     # CI compiles only a part of the product with clang, so its warnings are asked for here.
     "tidy-product": tidy(f"{within(PRODUCT, '*.c')} :!{RUNTIME}",

@@ -59,6 +59,7 @@ finds java-checkstyle tests/java/Planted.java UnusedImports 'import java.util.Li
 finds java-checkstyle tests/java/Planted.java 'while parsing file' 'class Planted {'
 finds java-javac tests/java/Planted.java '[rawtypes]' 'class Planted { java.util.List list; }'
 finds java-javac tests/java/Planted.java 'while parsing' 'class Planted {'
+finds java-javac-labs scenarios/labs/planted/Planted.java '[rawtypes]' 'class Planted { java.util.List list; }'
 
 # ---- the structure ----
 finds structure-manifest tests/cli/planted.sh 'cli/planted.sh has no row' :

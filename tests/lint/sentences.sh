@@ -14,7 +14,7 @@ exempt=(
     # These read another program's words.
     sim/cmd/cli/command.c sim/cmd/main.c sim/scenario/deployment/compose_program.c sim/plugin/c/compiler.c
     sim/plugin/exec/jdk.c sim/plugin/exec/jvm_limits.c sim/plugin/printed.c sim/plugin/program.c sim/run/operator.c
-    checker/drivers/labs/sandbox/judge.c sim/plugin/python/zksim_host/failures.py
+    checker/drivers/labs/sandbox/judge.c sim/plugin/python/zksim_host/failures.py sim/plugin/exec/java_source.c
     # The answer to `ctl state` is an interface: the host may be of another release.
     sim/cmd/live/ctl_reconfig.c
 )

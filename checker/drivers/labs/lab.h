@@ -210,10 +210,14 @@ enum lab_search_end {
     LAB_SEARCH_FAILED,  /* with an error */
 };
 
-/* Searches for an order of events that breaks a guarantee, and tells it as `tell` does.  If the test fails without
- * one, `reason` gets sentences. */
+struct lab_search_texts {
+    GString *reason; /* why the test fails, if it does so without a violation */
+    GString *notes;  /* for the lab's author */
+};
+
+/* Searches for an order of events that breaks a guarantee, and tells it as `tell` does. */
 enum lab_search_end lab_search(const struct lab_part *part, const struct scenario *scenario, uint64_t seed,
-                               GString *reason, GString *notes, struct lab_result *result, GError **error);
+                               struct lab_search_texts texts, struct lab_result *result, GError **error);
 
 /* ---- points ---- */
 

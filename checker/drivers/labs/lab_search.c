@@ -224,7 +224,7 @@ static bool judge_search(const struct search *search, const command_answer *answ
 }
 
 enum lab_search_end lab_search(const struct lab_part *part, const struct scenario *scenario, uint64_t seed,
-                               GString *reason, GString *notes, struct lab_result *result, GError **error)
+                               struct lab_search_texts texts, struct lab_result *result, GError **error)
 {
     g_autoptr(GError) problem = NULL;
     g_autoptr(scratch_path) folder = scratch_folder(&problem);
@@ -236,13 +236,14 @@ enum lab_search_end lab_search(const struct lab_part *part, const struct scenari
     const struct search search = {part, scenario, schedule, .seed = seed};
     g_autoptr(command_answer) answer = explore(&search, &problem);
     if (answer != NULL) {
-        return judge_search(&search, answer, reason, notes, result, error) ? LAB_SEARCH_DONE : LAB_SEARCH_FAILED;
+        bool ok = judge_search(&search, answer, texts.reason, texts.notes, result, error);
+        return ok ? LAB_SEARCH_DONE : LAB_SEARCH_FAILED;
     }
     /* The variables of C can always be saved, but not those of Python, which may hold a generator. */
     const struct plugin_program *program = scenario->plugins.program;
     if (g_error_matches(problem, USAGE_ERROR, CODE_REFUSED) && program != NULL && program_is_external(program)) {
         g_autofree char *name = g_path_get_basename(part->scenario);
-        g_string_append_printf(notes, "  %s was searched by replay: %s\n", name,
+        g_string_append_printf(texts.notes, "  %s was searched by replay: %s\n", name,
                                g_strdelimit(problem->message, "\n", ' '));
         return LAB_SEARCH_REFUSED;
     }

@@ -151,7 +151,8 @@ static bool replay_in_place_of_states(const struct trial *trial, struct run run,
 static bool search(const struct trial *trial, const struct run *run, const struct scenario *scenario, GError **error)
 {
     g_autoptr(GString) reason = g_string_new(NULL);
-    enum lab_search_end end = lab_search(run->part, scenario, run->seed, reason, trial->notes, trial->result, error);
+    const struct lab_search_texts texts = {.reason = reason, .notes = trial->notes};
+    enum lab_search_end end = lab_search(run->part, scenario, run->seed, texts, trial->result, error);
     if (end != LAB_SEARCH_DONE) {
         return end == LAB_SEARCH_REFUSED && replay_in_place_of_states(trial, *run, scenario, error);
     }

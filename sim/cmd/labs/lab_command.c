@@ -377,9 +377,7 @@ int command_lab(int argc, char **argv)
 {
     g_autofree char *format = NULL;
     g_autofree char *jobs = NULL;
-    g_autofree char *seconds = NULL;
-    g_autofree char *total = NULL;
-    g_autofree char *memory = NULL;
+    g_autofree char *seconds = NULL, *total = NULL, *memory = NULL;
     g_autofree char *output = NULL;
     g_autofree char *page = NULL;
     g_autofree char *student = NULL;

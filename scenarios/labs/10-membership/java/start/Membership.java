@@ -4,10 +4,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryForever;
-import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
-import org.apache.zookeeper.data.Stat;
+// You may also need org.apache.zookeeper.CreateMode and org.apache.zookeeper.data.Stat.
 
 /** One member of a group: java Membership.java HOSTS NAME */
 public final class Membership {

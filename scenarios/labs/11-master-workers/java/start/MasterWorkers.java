@@ -5,10 +5,9 @@ import java.util.concurrent.Semaphore;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryForever;
-import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
-import org.apache.zookeeper.data.Stat;
+// You may also need org.apache.zookeeper.CreateMode and org.apache.zookeeper.data.Stat.
 
 /** A master or a worker: java MasterWorkers.java HOSTS master|worker NAME */
 public final class MasterWorkers {
