@@ -44,6 +44,12 @@ expect 1 'The search has added these faults' check 3 '' "${twice[@]}"
 expect 0 '1 of 1 point' check 3 '' 'explore crashes 1' 'explore timeouts 0' 'always requests answered within 9s'
 expect 2 "'replays' needs seeds" check 0 'seeds=1..1\nreplays=t.scn:explore'
 
+# A saved state loses the identity of a tuple.  What follows from that is no mistake of the student's.
+sed -i 's/pair != self/pair is not self/' work/wanders.py
+expect 0 '1 of 1 point' check 0 '' "${wide[@]}"
+expect 1 "not with 'is' or id()" env -C work "$zksim" explore ../lab/t.scn --search states
+expect 1 'The search has added these faults' check 2 '' "${twice[@]}"
+
 # ---- the labs' own searches ----
 mistake() { # LAB NAME TEXT SCENARIO [SEEDS]: that scenario of the lab finds it, by default with the lab's seeds
     local folder=("$labs/$1"-*) range

@@ -217,6 +217,7 @@ static void read_exploration(struct bytes json, command_answer *answer)
     }
     answer->explore.steps = MAX(answer->explore.steps, json_get_uint(json, "steps"));
     answer->explore.is_undecided = json_get_bool(json, "undecided");
+    answer->explore.loses_identity = json_get_bool(json, "loses_identity");
     answer->explore.has_schedule = json_member(json, "schedule").data != NULL;
 }
 

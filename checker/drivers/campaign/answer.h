@@ -90,6 +90,7 @@ typedef struct command_answer {
         uint64_t most_states, steps; /* of one round, and of all */
         bool has_schedule;
         bool is_undecided;   /* It has stopped at a path whose replay leaves a named line unknown. */
+        bool loses_identity; /* Its saved states may behave otherwise than the protocol. */
         bool reaches_limit;  /* in some round */
         bool is_out_of_time; /* An earlier round may still have been complete. */
     } explore;

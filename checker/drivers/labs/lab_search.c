@@ -89,7 +89,12 @@ static command_answer *explore(const struct search *search, GError **error)
     }
     g_auto(GStrv) command = g_strv_builder_end(words);
     g_autofree char *json = output_of((const char *const *)command, seconds, error);
-    return json == NULL ? NULL : answer_decode(json);
+    g_autoptr(command_answer) answer = json == NULL ? NULL : answer_decode(json);
+    if (answer != NULL && answer->explore.loses_identity) {
+        g_set_error_literal(error, USAGE_ERROR, CODE_REFUSED, "a saved state may change the result of 'is' or id()");
+        return NULL;
+    }
+    return g_steal_pointer(&answer);
 }
 
 static bool tell(const struct search *search, const command_answer *answer, struct lab_result *result, GError **error)
@@ -235,9 +240,8 @@ enum lab_search_end lab_search(const struct lab_part *part, const struct scenari
     g_autofree char *schedule = g_build_filename(folder, "found.schedule", NULL);
     const struct search search = {part, scenario, schedule, .seed = seed};
     g_autoptr(command_answer) answer = explore(&search, &problem);
-    if (answer != NULL) {
-        bool ok = judge_search(&search, answer, texts.reason, texts.notes, result, error);
-        return ok ? LAB_SEARCH_DONE : LAB_SEARCH_FAILED;
+    if (answer != NULL && judge_search(&search, answer, texts.reason, texts.notes, result, &problem)) {
+        return LAB_SEARCH_DONE;
     }
     /* The variables of C can always be saved, but not those of Python, which may hold a generator. */
     const struct plugin_program *program = scenario->plugins.program;

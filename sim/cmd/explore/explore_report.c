@@ -606,6 +606,9 @@ static void print_json(GString *out, const struct found *found, const struct exp
     json_string(out, "end", end);
     json_string(out, "end_reason", search_end_name(explorer->end));
     json_bool(out, "undecided", found_is_undecided(found));
+    if (omits_identity(explorer)) {
+        json_bool(out, "loses_identity", true);
+    }
     print_json_search(out, found);
     order_print_json(explorer->search, found->options, out);
     print_json_record(out, found->record, found_with_verdict(found) | found->replayed);

@@ -12,6 +12,7 @@ class Node(zksim.Node):
     def start(self):
         self.path, self.ticks = 1, 0
         self.kept = (tick for tick in range(2)) if MISTAKE == 3 else None
+        self.pair = self.same = (self.path, self.ticks)
         count = len(starts.read()) + 1
         starts.replace(*range(count))
         if zksim.number() == 1 or (MISTAKE >= 2 and count == 3):
@@ -27,6 +28,6 @@ class Node(zksim.Node):
     def timer_tick(self):
         self.ticks += 1
         self.path = 4 * self.path + zksim.draw(4)
-        if MISTAKE == 1 and self.ticks == 15:
+        if MISTAKE == 1 and self.ticks == 15 or self.pair != self.same:
             wins()
         zksim.arm("tick", 500)

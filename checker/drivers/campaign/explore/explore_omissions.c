@@ -36,15 +36,19 @@ static void warn_of_steps(const struct explorer *explorer, struct record *record
     }
 }
 
+bool omits_identity(const struct explorer *explorer)
+{
+    return sites_facts(space_sites(explorer->space)).loses_identity;
+}
+
 static void warn_of_saving(const struct explorer *explorer, struct record *record)
 {
-    struct sites_facts facts = sites_facts(space_sites(explorer->space));
-    if (facts.loses_order) {
+    if (sites_facts(space_sites(explorer->space)).loses_order) {
         record_warn(record, WARNING_LEFT_OUT,
                     "a node's saved state may lose the order of a set, and the search assumed that it does not matter; "
                     "keep the set in an attribute and read it through sorted(), or use a dict");
     }
-    if (facts.loses_identity) {
+    if (omits_identity(explorer)) {
         record_warn(
             record, WARNING_LEFT_OUT,
             "a node's saved state loses which equal numbers, strings or tuples are one object, and the search assumed "
@@ -354,6 +358,9 @@ void omissions_warn(const struct explorer *explorer, const struct rounds *rounds
     if (explorer->end == SEARCH_VIOLATION) {
         if (search_violation(explorer->search)->is_unknown) { /* a livelock may be why that path is undecided */
             warn_of_liveness(explorer, record);
+        }
+        if (omits_identity(explorer)) { /* the violation may be due to it */
+            warn_of_saving(explorer, record);
         }
         return;
     }

@@ -21,4 +21,7 @@ char *omissions_of_faults(const struct scenario *scenario);
 /* Whether no timeout could fire, although the plan has faults or the user has switched timeouts off. */
 bool omits_all_timeouts(const struct explorer *explorer);
 
+/* A saved state has lost which equal values are one object, and the protocol may ask for that. */
+bool omits_identity(const struct explorer *explorer);
+
 #endif
