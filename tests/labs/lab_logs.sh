@@ -19,7 +19,7 @@ expect 0 "12 runs, 0 not as expected" "$zksim" sweep "$raft"/{held-votes,votes-o
 
 patch -s -o replicated-log.c "$raft/solution/replicated-log.c" "$raft/variants/relies-on-order.patch"
 if is_slow; then
-    expect 1 "overtaking.scn" "$zksim" lab check --test old-entry --with reordering
+    expect 1 "/overtaking --seed" "$zksim" lab check --test old-entry --with reordering
 fi
 
 # ---- lab 12: a copy finds the shared scenarios, which speak its words, and a student cannot replace them ----
