@@ -9,10 +9,10 @@ first=$labs/1-exactly-once
 cd "$scratch" || exit 1
 
 # ---- starting ----
-expect 0 'c, python  exactly-once.c' "$zksim" lab list
+expect 0 'c, python     exactly-once.c' "$zksim" lab list
 expect 0 '"file": "register.c", "languages": ["c"]' "$zksim" lab list --format json
 expect 2 'this lab is only in c; the labs in python are 1, 2, 3, 4, 5, 6, 7, 8' "$zksim" lab start 9 --language python
-expect 2 'the labs are in c and python' "$zksim" lab start 1 --language cobol
+expect 2 'the labs are in c, python and java' "$zksim" lab start 1 --language cobol
 expect 0 'and exactly-once.c, which' "$zksim" lab start 1 in-c
 expect 2 'exists already' "$zksim" lab start 1 in-c --language python
 expect_status 1 test -e in-c/exactly-once.py
