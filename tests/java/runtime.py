@@ -136,7 +136,7 @@ def test_bad_input():
     refuses("names no Main-Class", jars("slf4j-api"))
     refuses("no class Cases.class; did you mean Cases", "-cp", "classes", "Cases.class")
     refuses("add --junit", "-cp", "classes:" + LIBRARIES, "OlderTests")
-    refuses("a Java program is a jar", str(CASES / "Cases.java"))
+    refuses("there is no file 'Gone.java'", "Gone.java")
     refuses("there is no folder 'gone'", "-cp", "classes", "Cases", "--with", "program java in gone Other")
     refuses("-D is for Java", "-Da=b", "app.py")
     refuses("all in Python or all in Java", "-cp", "classes", "Cases", "--with", f"program {__file__}")
